@@ -21,6 +21,7 @@ action_groups:
     - meta_snapshot
     - node_downtime
     - operation
+    - procedure
     - shard
     - shard_assignment
     - shard_evidence

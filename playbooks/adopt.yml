@@ -15,11 +15,11 @@
         unit: "{{ horaemeta_adopt_unit | default(omit) }}"
         config: "{{ horaemeta_adopt_config | default(omit) }}"
         show_secrets: "{{ lookup('horaedb.cluster.input', 'horaedb_cluster_adopt_secrets') | default(false, true) | bool }}"
-      register: __adopt_horaemeta
+      register: __adopted
 
     - name: Show the variables, the findings and the settings without a variable
       horaedb.cluster.show:
-        text: "{{ (['# ' ~ inventory_hostname, __adopt_horaemeta.text] + __adopt_horaemeta.lines + __adopt_horaemeta.notes) | join('\n') }}"
+        text: "{{ (['# ' ~ inventory_hostname, __adopted.text] + __adopted.lines + __adopted.notes) | join('\n') }}"
 
 - name: Read the configuration of HoraeDB
   hosts: horaedb
@@ -31,8 +31,8 @@
         unit: "{{ horaedb_adopt_unit | default(omit) }}"
         config: "{{ horaedb_adopt_config | default(omit) }}"
         show_secrets: "{{ lookup('horaedb.cluster.input', 'horaedb_cluster_adopt_secrets') | default(false, true) | bool }}"
-      register: __adopt_horaedb
+      register: __adopted
 
     - name: Show the variables, the findings and the settings without a variable
       horaedb.cluster.show:
-        text: "{{ (['# ' ~ inventory_hostname, __adopt_horaedb.text] + __adopt_horaedb.lines + __adopt_horaedb.notes) | join('\n') }}"
+        text: "{{ (['# ' ~ inventory_hostname, __adopted.text] + __adopted.lines + __adopted.notes) | join('\n') }}"

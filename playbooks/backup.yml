@@ -9,13 +9,13 @@
   tasks:
     - name: Check every host
       horaedb.cluster.host_check:
-      register: __backup_host
+      register: preflight_host
 
     - name: Validate the inventory
       horaedb.cluster.topology_check:
         live: false
         variables: true
-        states: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['__backup_host', 'state']))) }}"
+        states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') }}"
         configurations: true
       register: preflight_result
       run_once: true

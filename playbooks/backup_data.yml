@@ -21,13 +21,14 @@
   when: not preflight_result.silent_nodes
 
 - name: Copy the data of each data node, one at a time
-  ansible.builtin.import_playbook: steps/maintenance_rolling.yml
+  ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: save}
 
-- name: Write the archives while the data nodes run
-  ansible.builtin.import_playbook: steps/write_data_copies.yml
+- ansible.builtin.import_playbook: steps/one_at_a_time.yml
+  vars:
+    __step: {name: Write and verify the archives, groups: [horaedb], role: horaedb, tasks: write_copy, hooks: false}
+    maintenance_data: save
   when: not ansible_check_mode
-  vars: {maintenance_data: save}
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

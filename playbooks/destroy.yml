@@ -5,5 +5,22 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_only_stops: true, preflight_start_over: true}
 
-- name: Remove the data nodes, then the members
-  ansible.builtin.import_playbook: steps/remove_all.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Confirm the removal of the cluster, groups: [horaemeta, horaedb], role: operation, tasks: confirm_removal}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Remove the data nodes, groups: [horaedb], role: horaedb, tasks: remove}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Remove the proxies, groups: [horaedb], role: meta_proxy, tasks: remove}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Remove the shard keepers, groups: [horaemeta], role: shard_keeper, tasks: remove}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Remove the members, groups: [horaemeta], role: horaemeta, tasks: remove}

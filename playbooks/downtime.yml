@@ -6,7 +6,12 @@
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
 - name: Check that an action and a host were given
-  ansible.builtin.import_playbook: steps/validate_downtime.yml
+  hosts: horaemeta:horaedb
+  gather_facts: false
+  tasks:
+    - name: Validate the request
+      ansible.builtin.include_role: {name: horaedb.cluster.maintenance, tasks_from: validate}
+      run_once: true
 
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
@@ -15,10 +20,12 @@
 - name: Refuse pending changes
   ansible.builtin.import_playbook: steps/assert_no_pending_changes.yml
   vars: {operation_may_be_down: true}
-  when: horaedb_downtime | default('') != 'end'  # What is away has to be able to come back, whatever the inventory says by now.
+  when: horaedb_downtime | default('') != 'end'  # A stopped node must be able to return, even if the inventory has changed.
 
-- name: Restore the quorum after an interrupted run
-  ansible.builtin.import_playbook: steps/start_members.yml
+# Without a leader, neither the forgotten shards nor the order of the hosts can be determined.
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Restore the quorum after an interrupted run, groups: [horaemeta], role: horaemeta, tasks: converge}
   when: horaedb_downtime is not defined and not preflight_result.lives
 
 - name: Restore forgotten shards
@@ -26,7 +33,7 @@
   when: horaedb_downtime is not defined and not preflight_result.silent_nodes
 
 - name: Run the maintenance on one host at a time
-  ansible.builtin.import_playbook: steps/maintenance_rolling.yml
+  ansible.builtin.import_playbook: steps/maintenance.yml
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
@@ -34,7 +41,12 @@
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml
-  when: horaedb_downtime | default('end') == 'end' and not (horaedb_downtime is defined and ansible_check_mode)  # There it is still away.
+  when: horaedb_downtime | default('end') == 'end' and not (horaedb_downtime is defined and ansible_check_mode)  # Check mode leaves the node down.
 
 - name: Release the lock during a manual downtime
-  ansible.builtin.import_playbook: steps/downtime_goes_on.yml
+  hosts: horaedb
+  gather_facts: false
+  tasks:
+    - name: Release the operation lock
+      ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: release_lock}
+      when: horaedb_downtime | default('end') == 'begin'

@@ -4,8 +4,17 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_moved: "{{ ansible_play_hosts_all }}", preflight_downtimes: "{{ ansible_play_hosts_all }}"}
 
-- name: Move the daemons' data, one host at a time
-  ansible.builtin.import_playbook: steps/move.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Select the hosts to move, groups: [horaemeta, horaedb], role: operation, tasks: choose_moves}
+
+- ansible.builtin.import_playbook: steps/one_at_a_time.yml
+  vars:
+    __step: {name: Move the members, groups: [horaemeta_to_move], role: horaemeta, tasks: move_member}
+
+- ansible.builtin.import_playbook: steps/one_at_a_time.yml
+  vars:
+    __step: {name: Move the data nodes, groups: [horaedb_to_move], role: horaedb, tasks: move_data_node}
 
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml
@@ -22,9 +31,10 @@
 - name: Close the members' former client ports
   ansible.builtin.import_playbook: steps/close_former_ports.yml
 
-- name: Save the metadata with the new addresses
-  ansible.builtin.import_playbook: steps/snapshot.yml
-  vars: {snapshot_moved: "{{ groups['horaemeta_to_move'] | default([]) + groups['horaedb_to_move'] | default([]) }}"}
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Save the metadata with the new addresses, groups: [horaemeta], role: horaemeta, tasks: snapshot}
+  when: groups['horaemeta_to_move'] is defined or groups['horaedb_to_move'] is defined
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

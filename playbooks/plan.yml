@@ -8,10 +8,6 @@
   gather_facts: false
   any_errors_fatal: true
   check_mode: true
-  vars:
-    __plan_members: "{{ groups['horaemeta'] | default([]) | horaedb.cluster.roll_order(hostvars, ['horaemeta_result']) }}"
-    __plan_of_nodes: [horaedb_result, meta_proxy_result, horaedb_former_owner]
-    __plan_nodes: "{{ groups['horaedb'] | default([]) | horaedb.cluster.roll_order(hostvars, __plan_of_nodes) }}"
   tasks:
     - name: Run preflight
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: validate}
@@ -24,5 +20,8 @@
         horaedb_former_owner: {stale: "{{ inventory_hostname in preflight_result.former_owners }}"}
 
     - name: Show the plan
-      horaedb.cluster.show: {text: "{{ ansible_play_hosts_all | horaedb.cluster.site_plan(hostvars, __plan_members, __plan_nodes) }}"}
+      horaedb.cluster.show:
+        text: >-
+          {{ ansible_play_hosts_all | horaedb.cluster.site_plan(
+               hostvars, lookup('horaedb.cluster.run', 'stale_hosts', 'horaemeta'), lookup('horaedb.cluster.run', 'stale_hosts', 'horaedb')) }}
       run_once: true

@@ -6,7 +6,9 @@
 - name: Check every host
   hosts: horaemeta:horaedb
   gather_facts: false
-  vars: {__preflight_report: "{{ ansible_play_hosts | horaedb.cluster.preflight_report(hostvars, '__preflight_survey', __preflight_connections) }}"}
+  vars:
+    __preflight_report: >-
+      {{ ansible_play_hosts | horaedb.cluster.preflight_report(hostvars, '__preflight_survey', lookup('horaedb.cluster.run', 'connections')) }}
   tasks:
     # The same checks as in site.yml, without the operation lock and the owner mark in remote storage.
     - name: Run preflight
@@ -18,9 +20,9 @@
     - name: Fix the settings of the hosts
       ansible.builtin.raw: timedatectl set-ntp true; clock=$?; echo madvise >/sys/kernel/mm/transparent_hugepage/enabled && exit $clock
       when: horaedb_cluster_preflight_fix | default(false) | bool
-      register: __preflight_mended
+      register: __preflight_survey
       changed_when: true
-      ignore_errors: true  # It is red, and the look below says what is still wrong.
+      ignore_errors: true  # The next task reports the settings that are still wrong.
     - name: Check clocks, memory and disks
       ansible.builtin.raw: "{{ preflight_result.topology_json | horaedb.cluster.preflight_command(inventory_hostname) }}"
       register: __preflight_survey

@@ -3,15 +3,41 @@
 - name: Find the hosts of the cluster
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
+# Before any host is connected to: the host of a member that leaves may be dead.
 - name: Check which members leave
-  ansible.builtin.import_playbook: steps/validate_removal.yml
+  hosts: horaemeta
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Validate the inventory
+      horaedb.cluster.topology_check: {live: false}
+      register: __validated
+      run_once: true
+
+    - name: Require the name of the member
+      ansible.builtin.fail:
+        msg: "horaemeta_remove is missing. Name the member that leaves: -e horaemeta_remove=NAME."
+      when: horaemeta_remove | default('') | length == 0
+      run_once: true
+
+    - name: Refuse a member that is still in the inventory
+      ansible.builtin.fail:
+        msg: >-
+          {{ still_there | join(', ') }} is still in the group horaemeta. Remove it from that group in the inventory, and run the same command again: its host
+          may be down.
+      when: still_there | length > 0
+      run_once: true
+      vars:
+        members: "{{ __validated.topology.members }}"
+        still_there: "{{ horaemeta_remove | split(',') | select('in', members | map(attribute='name') | list + members | map(attribute='host') | list) }}"
 
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_replaced: "{{ horaemeta_remove | default('') | split(',') }}"}
 
-- name: Remove the member from the cluster
-  ansible.builtin.import_playbook: steps/leave_members.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Remove former members, groups: [horaemeta], role: horaemeta, tasks: leave}
 
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml

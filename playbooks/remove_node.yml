@@ -5,5 +5,14 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}"}
 
-- name: Stop the data node and remove it
-  ansible.builtin.import_playbook: steps/remove_node.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Check that the data node can be removed, groups: [horaedb], role: horaedb, tasks: check_removal}
+
+- ansible.builtin.import_playbook: steps/one_at_a_time.yml
+  vars:
+    __step: {name: Remove the data node, groups: [horaedb], role: horaedb, tasks: remove_data_node}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Release the operation lock, groups: [horaedb], role: operation, tasks: release_lock}

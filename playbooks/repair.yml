@@ -12,7 +12,7 @@
     preflight_repair: true
 
 - name: Reconcile the tables of HoraeMeta and the data nodes
-  ansible.builtin.import_playbook: steps/agree_on_tables.yml
+  ansible.builtin.import_playbook: steps/reconcile_tables.yml
   when: not ansible_check_mode
   vars:
     preflight_repair: true

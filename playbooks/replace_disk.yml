@@ -13,7 +13,7 @@
   vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}"}
 
 - name: Delete the lost tables of the data node
-  ansible.builtin.import_playbook: steps/maintenance_rolling.yml
+  ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: forget}
 
 - name: Restore forgotten shards

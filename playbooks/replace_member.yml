@@ -4,15 +4,32 @@
 - name: Find the hosts of the cluster
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
-- name: Check that a member was given
-  ansible.builtin.import_playbook: steps/choose_member.yml
+- name: Select the member to replace
+  hosts: horaemeta
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check that horaemeta_replace is a member
+      ansible.builtin.fail:
+        msg: >-
+          Name the member to replace: -e horaemeta_replace=HOST, with one or more of {{ ansible_play_hosts_all | join(',') }}. No host has been touched.
+      when: horaemeta_replace | default('') | trim(',') | split(',') is not subset(ansible_play_hosts_all)
+      run_once: true
+
+    - name: Select the member's host
+      ansible.builtin.add_host:
+        name: "{{ item }}"
+        groups: horaemeta_to_replace
+      loop: "{{ horaemeta_replace | split(',') | select }}"
+      changed_when: false
 
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_replaced: "{{ groups['horaemeta_to_replace'] }}"}
 
-- name: Replace the member
-  ansible.builtin.import_playbook: steps/join_member.yml
+- ansible.builtin.import_playbook: steps/one_at_a_time.yml
+  vars:
+    __step: {name: Replace the members, groups: [horaemeta_to_replace], role: horaemeta, tasks: join_member}
 
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml

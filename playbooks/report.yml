@@ -8,8 +8,9 @@
   hosts: horaemeta:horaedb
   gather_facts: false
   vars:
-    __report_dir: "{{ [lookup('ansible.builtin.env', 'PWD'), horaedb_cluster_report_dir | default('/tmp') | expanduser] | path_join }}"
-    __report_path: "{{ __report_dir }}/{{ preflight_result.topology.cluster }}.html"
+    __report_path: >-
+      {{ [lookup('ansible.builtin.env', 'PWD'), horaedb_cluster_report_dir | default('/tmp') | expanduser, preflight_result.topology.cluster ~ '.html']
+         | path_join }}
   tasks:
     - name: Write {{ __report_path }}
       ansible.builtin.copy: {content: "{{ __status_cluster.status | horaedb.cluster.status_page }}", dest: "{{ __report_path }}", mode: "0600"}

@@ -5,19 +5,23 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_restore: true}
 
-- name: Stop the members and restore the metadata
-  ansible.builtin.import_playbook: steps/restore_members.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Stop the members and restore the metadata, groups: [horaemeta], role: horaemeta, tasks: restore}
 
-- name: Start all members together
-  ansible.builtin.import_playbook: steps/start_restored_members.yml
+# The table ids are advanced during the election, in which no client can create a table.
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Start all members together, groups: [horaemeta], role: horaemeta, tasks: start_restored, ready: process}
   when: not ansible_check_mode
 
 - name: Start the remaining daemons
   ansible.builtin.import_playbook: steps/converge.yml
   when: not ansible_check_mode
 
-- name: Take over the lock in the restored metadata
-  ansible.builtin.import_playbook: steps/take_over_restored_lock.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Take over the lock in the restored metadata, groups: [horaemeta], role: operation, tasks: take_over_restored_lock}
   when: not ansible_check_mode
 
 - name: Restore forgotten shards
@@ -25,9 +29,9 @@
   when: not ansible_check_mode
 
 - name: Reconcile the tables of HoraeMeta and the data nodes
-  ansible.builtin.import_playbook: steps/agree_on_tables.yml
+  ansible.builtin.import_playbook: steps/reconcile_tables.yml
   when: not ansible_check_mode
-  vars: {__horaedb_metadata_age: "{{ (now(utc=true) - (preflight_result.operation.since | to_datetime('%Y-%m-%dT%H:%M:%SZ'))).total_seconds() }}"}
+  vars: {preflight_restore: true}
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -12,7 +12,7 @@
   vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}"}
 
 - name: Restore the data of the data node
-  ansible.builtin.import_playbook: steps/maintenance_rolling.yml
+  ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: restore}
 
 - name: Restore forgotten shards

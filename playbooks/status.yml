@@ -3,15 +3,31 @@
 - name: Find the hosts of the cluster
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
+# The play ends early without a comparison, because skipping its tasks for each host would take 5 % of the time.
 - name: Read the services and disks of the hosts
-  ansible.builtin.import_playbook: steps/look_at_hosts.yml
+  hosts: horaemeta:horaedb
+  gather_facts: false
+  tasks:
+    - name: Validate the topology
+      horaedb.cluster.topology_check: {live: false}
+      register: preflight_result
+      run_once: true
+    # Unreachable hosts drop out here, so that the next play reads the cluster from another host.
+    - name: Read the services and disks of this host
+      ansible.builtin.raw: "{{ preflight_result.topology_json | horaedb.cluster.status_command(inventory_hostname) }}"
+      register: __status_look
+      changed_when: false
+      check_mode: false
+    - name: Stop here unless a comparison was requested
+      ansible.builtin.meta: end_play
+      when: not horaedb_cluster_status_drift | default(false) | bool
+    # A host that can't be compared is a finding and doesn't stop the others.
+    - name: Compare the hosts with the inventory
+      ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: foresee, apply: {check_mode: true, ignore_errors: true}}
 
 - name: Read the cluster
   hosts: horaemeta:horaedb
   gather_facts: false
-  vars:
-    __status_json: "{{ horaedb_cluster_status_format | default('text') == 'json' }}"
-    __status_levels: {problem: [error], warning: [error, warning], never: []}
   tasks:
     - name: Read the cluster
       horaedb.cluster.cluster_status:
@@ -21,11 +37,14 @@
       register: __status_cluster
       run_once: true
     - name: Show the state of the cluster
-      horaedb.cluster.show: {text: "{{ __status_cluster.status | to_nice_json if __status_json else __status_cluster.text }}"}
+      horaedb.cluster.show:
+        text: "{{ __status_cluster.status | to_nice_json if horaedb_cluster_status_format | default('text') == 'json' else __status_cluster.text }}"
       run_once: true
     - name: Stop here if there are no findings
       ansible.builtin.meta: end_play
-      when: __status_cluster.status.findings | selectattr('severity', 'in', __status_levels[horaedb_cluster_status_fail | default('problem')]) | length == 0
+      when: >-
+        not __status_cluster.status.findings | map(attribute='severity')
+        | intersect({'problem': ['error'], 'warning': ['error', 'warning'], 'never': []}[horaedb_cluster_status_fail | default('problem')])
     - name: Fail because of the findings
       ansible.builtin.fail: {msg: "The cluster has findings: see above. With -e horaedb_cluster_status_fail=never this playbook doesn't fail because of them."}
       run_once: true

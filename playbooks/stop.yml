@@ -5,8 +5,14 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_only_stops: true}
 
-- name: Refuse to stop a part of the cluster
-  ansible.builtin.import_playbook: steps/assert_whole_run.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Refuse to stop a part of the cluster, groups: [horaemeta, horaedb], role: operation, tasks: assert_whole_run}
 
-- name: Stop all daemons
-  ansible.builtin.import_playbook: steps/stop_all.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Flush and stop the data nodes, groups: [horaedb], role: horaedb, tasks: stop}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Stop the members, groups: [horaemeta], role: horaemeta, tasks: stop}

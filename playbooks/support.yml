@@ -7,13 +7,11 @@
 - name: Collect logs, units and state
   hosts: horaemeta:horaedb
   gather_facts: false
-  check_mode: false  # It only reads, and an archive that isn't written helps nobody.
+  check_mode: false  # It changes no host.
   vars:
-    __support_variables: [horaemeta_settings, horaemeta_environment, horaedb_settings, horaedb_environment, horaedb_object_store, horaedb_wal]
-    __support_secret: "{{ __support_variables | map('extract', hostvars[inventory_hostname]) | select('defined') | list }}"
-    __support_dir: "{{ [lookup('ansible.builtin.env', 'PWD'), horaedb_cluster_support_dir | default('/tmp') | expanduser] | path_join }}"
-    __support_to: "{{ __support_dir }}/{{ preflight_result.topology.cluster }}-{{ __support_folder.path | basename }}.tar.gz"
-    __support_text: "{{ __support_report.stdout | horaedb.cluster.without_secrets(__support_secret) }}"
+    __support_archive: >-
+      {{ [lookup('ansible.builtin.env', 'PWD'), horaedb_cluster_support_dir | default('/tmp') | expanduser] | path_join }}/{{
+      preflight_result.topology.cluster }}-{{ __support_folder.path | basename }}.tar.gz
   tasks:
     - name: Read the logs, the units and the state of this host
       ansible.builtin.raw: "{{ preflight_result.topology | horaedb.cluster.report_command(inventory_hostname, horaedb_cluster_support_since | default('')) }}"
@@ -32,9 +30,15 @@
           ansible.builtin.copy: {content: "{{ __status_cluster.status | to_nice_json }}", dest: "{{ __support_folder.path }}/status.json", mode: "0600"}
           run_once: true
         - name: Write the output of this host
-          ansible.builtin.copy: {content: "{{ __support_text }}", dest: "{{ __support_folder.path }}/{{ inventory_hostname }}.txt", mode: "0600"}
-        - name: Write the archive {{ __support_to }}
+          ansible.builtin.copy:
+            content: >-
+              {{ __support_report.stdout | horaedb.cluster.without_secrets(
+                   ['horaemeta_settings', 'horaemeta_environment', 'horaedb_settings', 'horaedb_environment', 'horaedb_object_store', 'horaedb_wal']
+                   | map('extract', hostvars[inventory_hostname]) | select('defined') | list) }}
+            dest: "{{ __support_folder.path }}/{{ inventory_hostname }}.txt"
+            mode: "0600"
+        - name: Write the archive {{ __support_archive }}
           ansible.builtin.shell:
-            cmd: cd {{ __support_folder.path | quote }} && umask 077 && tar -czf {{ __support_to | quote }} . && rm -r "$PWD"
-            creates: "{{ __support_to }}"
+            cmd: cd {{ __support_folder.path | quote }} && umask 077 && tar -czf {{ __support_archive | quote }} . && rm -r "$PWD"
+            creates: "{{ __support_archive }}"
           run_once: true

@@ -8,8 +8,10 @@
 - name: Stage and test the new programs on every host
   ansible.builtin.import_playbook: steps/converge.yml
 
-- name: Save the metadata before the first process stops
-  ansible.builtin.import_playbook: steps/snapshot.yml
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Save the metadata before the first process stops, groups: [horaemeta], role: horaemeta, tasks: snapshot}
+  when: lookup('horaedb.cluster.run', 'restarts') | length > 0
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml

@@ -11,16 +11,14 @@
       horaedb.cluster.topology_check:
         live: false
         deploy: true
-      register: __validate_result
+      register: __validated
       run_once: true
 
     - name: Show the cluster
       horaedb.cluster.show:
         text: |-
           The inventory is valid.
-            cluster:    {{ __validate_topology.cluster }}, {{ __validate_topology.topology_type }} topology, {{ __validate_topology.shard_total }} shards
-            members:    {{ __validate_topology.members | map(attribute='host') | join(', ') }}
-            data nodes: {{ __validate_topology.nodes | map(attribute='host') | join(', ') }}
-      vars:
-        __validate_topology: "{{ __validate_result.topology }}"
+            cluster:    {{ __validated.topology.cluster }}, {{ __validated.topology.topology_type }} topology, {{ __validated.topology.shard_total }} shards
+            members:    {{ __validated.topology.members | map(attribute='host') | join(', ') }}
+            data nodes: {{ __validated.topology.nodes | map(attribute='host') | join(', ') }}
       run_once: true

@@ -7,13 +7,14 @@
   # add_host fails under other strategies. The next play refuses a different strategy in the configuration.
   strategy: linear
   vars:
-    __find_others: "{{ groups | horaedb.cluster.hosts_of_other_groups(horaemeta_group | default('horaemeta'), horaedb_group | default('horaedb')) }}"
-    __find_ours: "{{ ansible_play_hosts_all | intersect(groups['horaemeta'] | default([]) + groups['horaedb'] | default([])) }}"
+    __hosts:
+      to_add: "{{ groups | horaedb.cluster.hosts_of_other_groups(horaemeta_group | default('horaemeta'), horaedb_group | default('horaedb')) }}"
+      in_run: "{{ ansible_play_hosts_all | intersect(groups['horaemeta'] | default([]) + groups['horaedb'] | default([])) }}"
   tasks:
     # Usually there is nothing to do, and a skipped task takes as long as any other.
-    - name: Skip this play if the standard groups are already populated
+    - name: Use the groups horaemeta and horaedb
       ansible.builtin.meta: end_play
-      when: __find_others | length == 0 and __find_ours | length > 0 and not ansible_skip_tags
+      when: __hosts.to_add | length == 0 and __hosts.in_run | length > 0 and not ansible_skip_tags
 
     - name: Check the tags
       ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: refuse_tags}
@@ -23,7 +24,7 @@
       ansible.builtin.add_host:
         name: "{{ item.host }}"
         groups: "{{ item.group }}"
-      loop: "{{ __find_others }}"
+      loop: "{{ __hosts.to_add }}"
       changed_when: false
 
     - name: Refuse a run without a host of the cluster
@@ -32,5 +33,5 @@
           No host of the groups horaemeta and horaedb is in this run.
           {{ hostvars | horaedb.cluster.unread_inventory
              | default('Correct the inventory (-i) or --limit. If your groups have other names, set horaemeta_group and horaedb_group for all hosts.', true) }}
-      when: __find_ours | length == 0
+      when: __hosts.in_run | length == 0
       run_once: true

@@ -1,4 +1,5 @@
 ---
+# plugins/module_utils/records/operation_lock.py describes the lock from here to its release.
 - name: Find the hosts of the cluster
   ansible.builtin.import_playbook: find_hosts.yml
 
@@ -9,31 +10,12 @@
   tasks:
     - name: Run preflight
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: validate}
-      vars:
-        preflight_take_lock: true
+      vars: {preflight_take_lock: true}
 
-    # None with local storage. A repair and a stop must also work while remote storage is unavailable, and a restore while it is in use.
-    - name: Select the hosts that test remote storage
-      ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_to_try_storage}
-      loop: >-
-        {{ [] if preflight_repair | default(false) or preflight_restore | default(false) or preflight_only_stops | default(false)
-           or not preflight_result.remote else ansible_play_hosts_all }}
-      changed_when: false
+    - name: End preflight unless further checks are needed
+      ansible.builtin.meta: end_play
+      when: not (preflight_result.new_hosts or preflight_result.remote or preflight_result.lost or preflight_repair | bool) and preflight_result.lives
 
-    # None if no shard is forgotten. horaedb_repair=false disables the repair, except in repair.yml.
-    - name: Select the host that plans the shard repair
-      ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_to_plan_repair}
-      loop: "{{ ansible_play_hosts_all | horaedb.cluster.repair_hosts(hostvars, preflight_repair | default(false), ansible_check_mode) }}"
-      changed_when: false
-
-- name: Test the connections of new hosts
-  ansible.builtin.import_playbook: test_connections.yml
-
-- name: Test remote storage
-  hosts: "{{ groups['horaedb_to_try_storage'] | default([]) }}"
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Test remote storage from every data node
-      ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: validate_storage}
+    - name: Run the further checks
+      ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: further_checks}
       vars: {preflight_take_lock: true}

@@ -1,39 +1,18 @@
 ---
-# One host at a time, leader last. serial 1 stops at the first failure, before the quorum or a second data node is at risk.
-- name: Select the daemons to restart
-  ansible.builtin.import_playbook: choose_restarts.yml
+# Restarts changed daemons, one host at a time, the leader last. Each step runs roles/ROLE/tasks/TASKS.yml.
+- ansible.builtin.import_playbook: in_parallel.yml
+  vars:
+    __step: {name: Select the daemons to restart, groups: [horaemeta, horaedb], role: operation, tasks: choose_restarts}
 
-- name: Restart the members, one at a time
-  hosts: "{{ groups['horaemeta_to_restart'] | default([]) }}"
-  gather_facts: false
-  serial: 1
-  tasks:
-    - name: Restart
-      block:
-        - name: Run the operator's tasks before this host
-          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: before_host}
-        - name: Restart the member
-          ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: restart}
-        - name: Run the operator's tasks after this host
-          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: after_host}
-      rescue: &failed
-        - name: Release the lock and report the failure
-          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
+- ansible.builtin.import_playbook: one_at_a_time.yml
+  vars:
+    __step: {name: Restart the members, groups: [horaemeta_to_restart], role: horaemeta, tasks: restart_member}
 
-- name: Order the data nodes
-  ansible.builtin.import_playbook: order_nodes.yml
+# A data node may lose its shard locks while members restart. Only its own restart restores its shards, so it has to be first.
+- ansible.builtin.import_playbook: in_parallel.yml
+  vars:
+    __step: {name: Order the data nodes, groups: [horaedb_to_restart], role: operation, tasks: order_nodes}
 
-- name: Restart the data nodes, one at a time
-  hosts: "{{ groups['horaedb_in_order'] | default([]) }}"
-  gather_facts: false
-  serial: 1
-  tasks:
-    - name: Restart
-      block:
-        - name: Run the operator's tasks before this host
-          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: before_host}
-        - name: Restart the data node
-          ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: restart}
-        - name: Run the operator's tasks after this host
-          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: after_host}
-      rescue: *failed
+- ansible.builtin.import_playbook: one_at_a_time.yml
+  vars:
+    __step: {name: Restart the data nodes, groups: [horaedb_in_order], role: horaedb, tasks: restart_data_node}

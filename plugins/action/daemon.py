@@ -7,10 +7,8 @@
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import pathlib
 import shlex
-import signal
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Tuple
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -18,6 +16,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import options as service_options
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import INSTALLING
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import FETCHING, fetching_of, on_controller, told
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
@@ -25,12 +24,11 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo i
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, Fetching, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import daemon_options, with_current_names
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.service import shell_inspection
 
 MODULE = "horaedb.cluster.daemon"
-# Linux only (prctl.h).
-PR_SET_PDEATHSIG = 1
 
 
 @contextlib.contextmanager
@@ -41,12 +39,6 @@ def _hinting(args: Dict[str, Any]) -> Iterator[None]:
             yield
     except Refused as refused:
         raise Refused(" ".join(filter(None, [str(refused), (args.get("binary") or args["image"]).get("hint")]))) from None
-
-
-def end_with_the_run() -> None:
-    """End this process together with ansible-playbook. Otherwise the module could still stop a daemon after the terminal was closed."""
-    with contextlib.suppress(AttributeError, OSError):
-        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
 
 
 class ActionModule(ActionBase):
@@ -105,7 +97,7 @@ class ActionModule(ActionBase):
         """Return the output of the shell inspection, and the result if nothing has to change. Otherwise the result is None, also for invalid options."""
         checked = ArgumentSpecValidator(service_options.argument_spec()).validate(plain(args))
         options = checked.validated_parameters
-        if checked.error_messages or options["state"] not in ("started", "restarted") or options["force"]:
+        if checked.error_messages or options["state"] not in INSTALLING or options["force"]:
             return "", None
         desired = spec.from_options(options)
         script = shell_inspection.script(desired, [package["provides"] for package in options["packages"]])
@@ -120,7 +112,7 @@ class ActionModule(ActionBase):
     def _source(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Optional[Artifact]:
         """Return the source of the binary, or None if none is needed. The module itself reports invalid options."""
         binary = args.get("binary")
-        if not isinstance(binary, dict) or args.get("state", "started") not in ("started", "restarted"):
+        if not isinstance(binary, dict) or args.get("state", "started") not in INSTALLING:
             return None
         return source_of(binary, self._find, self._fetching(task_vars))
 
@@ -134,7 +126,7 @@ class ActionModule(ActionBase):
 
     def _image(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Optional[HostImage]:
         image = args.get("image")
-        if not isinstance(image, dict) or args.get("state", "started") not in ("started", "restarted"):
+        if not isinstance(image, dict) or args.get("state", "started") not in INSTALLING:
             return None
         return host_image(image, self._find, self._fetching(task_vars).architecture)
 

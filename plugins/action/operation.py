@@ -15,6 +15,9 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal im
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import is_over, this_run
 
+# Runs a module with `module_args` and returns its result.
+Module = Callable[..., dict[str, Any]]
+
 
 class ActionModule(ActionBase):
     _supports_check_mode = True
@@ -25,7 +28,7 @@ class ActionModule(ActionBase):
         module = partial(self._execute_module, module_name="horaedb.cluster.operation", task_vars=variables)
         options = dict(self._task.args)
         if options.get("state") != "begun":
-            return dict(result, **go_on(module, options))
+            return dict(result, **continue_operation(module, module, options))
         take_over = options.pop("take_over", None) or self._broken_lock(variables)
         answer = acquire_lock(module, options, [take_over] if isinstance(take_over, str) else take_over)
         # Before a cluster exists, the lock is a file on this host.
@@ -37,7 +40,7 @@ class ActionModule(ActionBase):
         return [str(self._templar.template(value))] if value else []
 
 
-def go_on(module: Callable[..., dict[str, Any]], options: Mapping[str, Any]) -> dict[str, Any]:
+def continue_operation(module: Module, lock_module: Module, options: Mapping[str, Any]) -> dict[str, Any]:
     """Continue an operation. If it began before the cluster was running, etcd may contain the lock of an earlier, interrupted run. Take that lock over."""
     answer = module(module_args=options)
     holder = Operation.from_dict(answer["holder"]) if answer.get("failed") and answer.get("holder") else None
@@ -45,11 +48,11 @@ def go_on(module: Callable[..., dict[str, Any]], options: Mapping[str, Any]) -> 
     if holder is None or holder.since >= options["operation"]["since"] or not is_over(holder):
         return answer
     # Keep the identity of this operation, because a new one would add a journal entry.
-    taken = module(module_args={"state": "begun", "topology": options["topology"], "operation": options["operation"], "take_over": [holder.id]})
+    taken = lock_module(module_args={"state": "begun", "topology": options["topology"], "operation": options["operation"], "take_over": [holder.id]})
     return taken if taken.get("failed") else module(module_args=options)
 
 
-def acquire_lock(module: Callable[..., dict[str, Any]], options: Mapping[str, Any], take_over: Sequence[str]) -> dict[str, Any]:
+def acquire_lock(module: Module, options: Mapping[str, Any], take_over: Sequence[str]) -> dict[str, Any]:
     """Acquire the lock. Repeat this for each lock of an interrupted run on this machine.
 
     There may be two: a file on the host from the time before the cluster existed, and a key in etcd.

@@ -9,7 +9,6 @@ Import rarely needed modules inside the functions: every Ansible process that us
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
@@ -17,6 +16,7 @@ from ansible.errors import AnsibleFilterError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.role_results import checked_topology, daemons_in_use, roll_order
 
 _TYPES: dict[str, Callable[[Any], Any]] = {"stop_timeout": int, "limit_nofile": int, "private_users": boolean}
 
@@ -32,25 +32,6 @@ def to_toml(tree: Mapping[str, Any]) -> str:
         raise AnsibleFilterError(
             "horaedb.cluster.to_toml: %s; TOML knows text, numbers, true/false, dates, lists and tables" % error
         ) from None
-
-
-def checked_topology(result: Mapping[str, Any], groups: Mapping[str, Collection[str]] | None = None) -> str:
-    if "topology_json" not in result:
-        raise AnsibleFilterError(
-            "nothing was checked in this run. Run the role horaedb.cluster.preflight before; with --start-at-task, run the whole playbook: "
-            "what is done already isn't done again."
-        )
-    text = str(result["topology_json"])
-    moved = {group: hosts for group in ("horaemeta_moved", "horaedb_moved") if (hosts := (groups or {}).get(group))}
-    if not moved:
-        return text
-    topology = json.loads(text)
-    for things, group, left in (
-        ("members", "horaemeta_moved", {"former_client_port": 0, "former_client_url": ""}),
-        ("nodes", "horaedb_moved", {"former_name": ""}),
-    ):
-        topology[things] = [{**thing, **left} if thing["host"] in moved.get(group, ()) else thing for thing in topology[things]]
-    return json.dumps(topology)
 
 
 def horaemeta_config(topology: Mapping[str, Any], host: str, settings_: Mapping[str, Any] | None = None) -> dict[str, Any]:
@@ -106,28 +87,6 @@ def host_files(spec: Mapping[str, Any]) -> list[dict[str, str]]:
         raise AnsibleFilterError("horaedb.cluster.host_files: %s" % error) from None
 
 
-def roll_order(hosts: list[str], hostvars: Mapping[str, Any], registered: list[str], all_of_them: Any = False) -> list[str]:
-    """Return the hosts with a stale result, or all hosts, with the leader at the time of preflight last.
-
-    Hosts that were down come first, because an interrupted run must be repaired before another daemon may stop.
-    """
-    leaders = {role_results.result(hostvars, host, "preflight_result").get("leader") for host in hosts}
-    rolled = [host for host in hosts if boolean(all_of_them) or any(role_results.result(hostvars, host, name).get("stale") for name in registered)]
-    down = {name for host in hosts for name in role_results.result(hostvars, host, "preflight_result").get("down", ())}
-    return sorted(rolled, key=lambda host: (host not in down, host in leaders))
-
-
-def daemons_in_use(hosts: list[str], hostvars: Mapping[str, Any]) -> dict[str, dict[str, dict[str, Any]]]:
-    """Return the daemons before and after this run, from the results that the roles have registered."""
-    found: dict[str, dict[str, dict[str, Any]]] = {"before": {}, "after": {}}
-    for host, results in role_results.daemon_results(hostvars, hosts).items():
-        for daemon, result in results.items():
-            for when, daemons in found.items():
-                if result.get(when):
-                    daemons.setdefault(host, {})[daemon] = result[when]
-    return found
-
-
 def site_plan(hosts: list[str], hostvars: Mapping[str, Any], members: list[str], nodes: list[str]) -> str:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import site_plan as text
 
@@ -149,7 +108,7 @@ def failures(hosts: list[str], hostvars: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _failure_message(result: Mapping[str, Any]) -> Any:
-    """Return the message of the first failed item. For a loop, Ansible's own message only says that one or more items failed."""
+    """Return the message of the first failed item. For a loop, Ansible's own message only reports that one or more items failed."""
     items = result.get("results") or ()
     return next((item["msg"] for item in items if item.get("failed") and item.get("msg")), result.get("msg"))
 

@@ -226,6 +226,7 @@ options:
         required: true
   state:
     description:
+      - V(staged) installs and tests the generation, and leaves the service as it is.
       - V(started) installs or stages the generation, and starts the service if it isn't running. It never restarts a running process.
       - V(restarted) restarts the process if it doesn't run the desired generation.
       - V(rerun) restarts the process with its current files and ignores the desired and the staged generation. It is for emergencies. If the process doesn't
@@ -233,7 +234,7 @@ options:
       - V(stopped) stops the service and changes nothing else. With O(at_boot=false) it also disables the start at boot.
       - V(absent) stops and disables the service and removes its unit, O(files), O(links) and O(root). Data, logs and the user stay.
     type: str
-    choices: [started, restarted, rerun, stopped, absent]
+    choices: [staged, started, restarted, rerun, stopped, absent]
     default: started
   force:
     description: With O(state=restarted), restart the process even if it already runs the desired generation.
@@ -451,6 +452,11 @@ staged:
   description: Generation that the next restart activates.
   type: str
   returned: always
+damaged:
+  description: Whether a file or the image of the desired generation is missing or was changed on the host. Only true in check mode.
+  returned: success
+  type: bool
+  version_added: 0.6.0
 stale:
   description: Whether the running process needs a restart to reach the desired state.
   type: bool
@@ -510,7 +516,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec=options.argument_spec(),
         supports_check_mode=True,
-        required_if=[("state", "started", required), ("state", "restarted", required)],
+        required_if=[("state", state, required) for state in ("staged", "started", "restarted")],
     )
     result = {}
     try:

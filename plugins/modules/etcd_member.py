@@ -81,7 +81,6 @@ votes:
 initial_cluster:
   description:
     - With O(state=learner), the value of C(initial-cluster) for the start of HoraeMeta on O(host).
-    - Empty in check mode if the member would be added.
   returned: success
   type: str
 elapsed:
@@ -115,16 +114,16 @@ def main() -> None:
             module.exit_json(changed=removed, elapsed=0.0, initial_cluster="")
         membership = Membership(topology, params["host"], params["request_timeout"])
         if params["state"] == "told":
-            changed = not membership.told()
+            changed = not membership.has_current_address()
             if changed and not module.check_mode:
-                membership.tell()
+                membership.update_address()
             module.exit_json(changed=changed, elapsed=0.0, initial_cluster="")
         if params["state"] == "learner":
             joined = membership.joined()
             changed = joined is Joined.NOT_YET
             if changed and not module.check_mode:
                 membership.join()
-            initial_cluster = "" if changed and module.check_mode else membership.initial_cluster()
+            initial_cluster = membership.initial_cluster()
             module.exit_json(changed=changed, joined=changed, votes=joined is Joined.VOTING, elapsed=0.0, initial_cluster=initial_cluster)
         elapsed = 0.0 if module.check_mode else membership.promote(params["timeout"])
     except ValueError as error:

@@ -91,7 +91,6 @@ shards:
   elements: int
 """
 
-from datetime import datetime, timedelta
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
@@ -99,28 +98,14 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Ca
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of, wrong_option
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables, TablesUnknown
-from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.table_agreement import PATIENCE, TableAgreement, opened_before
+from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.table_agreement import TableAgreement
 
 
 def agreed(module: AnsibleModule, topology: Topology) -> dict:
     params = module.params
-    changed_at = datetime.now() - timedelta(seconds=params["metadata_age"] or 0)
     agreement = TableAgreement(topology, params["host"], params["log"], params["request_timeout"])
-    found = agreement.look(0 if module.check_mode else PATIENCE)
-    names, node = [table.name for table in found.missing], topology.node(params["host"])
-    # An unmounted disk or an unavailable bucket looks the same.
-    sure = found.proved and node.wal == node.store == "Local"
-    if names and not sure and not params["consent"]:
-        raise TablesUnknown(
-            "%s doesn't have %d of the %d tables that HoraeMeta lists there (%s), so their shards can't be opened. Check that its disk is mounted and its "
-            "storage complete, then restart HoraeDB. If these tables are lost permanently, add -e horaedb_forget_tables=%s to horaedb.cluster.repair, or in a "
-            "downtime to horaedb.cluster.downtime -e horaedb_downtime=end --limit %s"
-            % (node.host, len(names), found.listed, ", ".join(names), node.host, node.host)
-        )
-    if not module.check_mode:
-        agreement.forget(found)
-    older = params["metadata_age"] is not None and opened_before(params["log"], changed_at)
-    return {"changed": bool(names), "tables": names, "shards": [], "restart": found.stuck or older}
+    names, restart = agreement.reconcile(params["consent"], params["metadata_age"], module.check_mode)
+    return {"changed": bool(names), "tables": names, "shards": [], "restart": restart}
 
 
 def main() -> None:

@@ -49,7 +49,7 @@ attributes:
     description: Shows the note before and after.
     support: full
   idempotent:
-    description: What is noted already stays as it was noted.
+    description: An existing record keeps its start time.
     support: full
   platform:
     description: The hosts run Linux.
@@ -84,25 +84,13 @@ seconds:
   type: float
 """
 
-from typing import Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Patience
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of, wrong_option
-from ansible_collections.horaedb.cluster.plugins.module_utils.health import moved_shards
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime, journal
-
-
-def changed(topology: Topology, host: str, wanted: Optional[downtime.Downtime], timeout: float) -> Optional[downtime.Downtime]:
-    """Change the record and return the previous one. First record the nodes that took over the shards, so that an interrupted run repeats both steps."""
-    away = wanted is None and not topology.static and downtime.noted(topology, host, timeout) is not None
-    if away and any(node.reachable for node in observe(topology, timeout, (), [host], cluster=False).nodes):
-        moved_shards.note_return(topology, [host], timeout, Patience())
-    return downtime.change(topology, host, wanted, timeout)
+from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.downtime import record_downtime
 
 
 def main() -> None:
@@ -128,7 +116,7 @@ def main() -> None:
         if module.check_mode:
             noted = downtime.noted(topology, params["host"], params["request_timeout"])
         else:
-            noted = changed(topology, params["host"], wanted, params["request_timeout"])
+            noted = record_downtime(topology, params["host"], wanted, params["request_timeout"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except CallFailed as error:

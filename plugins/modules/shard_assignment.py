@@ -179,7 +179,6 @@ msg:
   type: str
 """
 
-from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
@@ -188,7 +187,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import resu
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import work_lock
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards, execute, rename
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import evidence, execute, rename
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan as repair_plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import NotRestored, Repair
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan
@@ -201,34 +200,7 @@ def by_host(raw: dict) -> dict:
         raise ValueError("option evidence must map inventory hosts to lists of shard numbers, for example {db1: [0, 3]}") from None
 
 
-def proposed(module: AnsibleModule, doing: Repair, seen: Observation, plan: Plan):
-    """Return a proposal, or None if the data node of every forgotten shard is known."""
-    if not plan.unplaced:
-        return None
-    timeout = module.params["request_timeout"]
-    try:
-        known = disk_shards.tables(doing.topology, seen, plan.unplaced, timeout)
-    except CallFailed as error:
-        module.warn("the tables of the shards can't be read: %s" % error)
-        known = {}
-    return disk_shards.propose(doing.topology, seen, plan.unplaced, by_host(module.params["evidence"]), known)
-
-
-def planned(module: AnsibleModule, doing: Repair):
-    """Return the state of the cluster, the plan and the proposal. With from_evidence, the plan includes a sure proposal."""
-    seen, plan = doing.plan()
-    proposal = proposed(module, doing, seen, plan)
-    if proposal is not None and proposal.sure and module.params["from_evidence"]:
-        named = repair_plan.given(doing.topology, proposal.shards)
-        doing.given = {**(doing.given or {}), **named}
-        seen, plan = doing.plan()
-    return seen, plan, proposal
-
-
-def result_fields(doing: Repair, plan: Plan, proposal) -> dict:
-    lines = plan.lines(doing.topology)
-    if proposal is not None:
-        lines += ["proposal (%s):" % ("sure" if proposal.sure else "in doubt"), *("  " + why for why in proposal.why)]
+def result_fields(repair: Repair, plan: Plan, proposal) -> dict:
     return {
         "lost": {str(shard): host for shard, host in plan.lost.items()},
         "unplaced": list(plan.unplaced),
@@ -237,7 +209,7 @@ def result_fields(doing: Repair, plan: Plan, proposal) -> dict:
         "refusals": list(plan.refusals),
         "dynamic_left": plan.dynamic_left,
         "pending": plan.pending,
-        "plan": lines,
+        "plan": evidence.describe(repair.topology, plan, proposal),
         "proposal": proposal.to_dict() if proposal is not None else None,
         "restored": {},
     }
@@ -256,13 +228,10 @@ def predicted(seen: Observation, plan: Plan) -> str:
     return "\n".join(["topology type: %s" % plan.topology_type, *lines, ""])
 
 
-def run(module: AnsibleModule, doing: Repair) -> dict:
+def run(module: AnsibleModule, repair: Repair) -> dict:
     state = module.params["state"]
-    seen, plan, proposal = planned(module, doing)
-    given = {shard: host for shard, host in plan.lost.items() if shard in (doing.given or {})}
-    misplaced = disk_shards.misplaced(given, by_host(module.params["evidence"]))
-    plan = replace(plan, refusals=(*plan.refusals, *misplaced))
-    result = dict(result_fields(doing, plan, proposal), changed=False, msg="; ".join(plan.lines(doing.topology)))
+    seen, plan, proposal, misplaced = evidence.plan(repair, by_host(module.params["evidence"]), module.params["from_evidence"], module.warn)
+    result = dict(result_fields(repair, plan, proposal), changed=False, msg="; ".join(plan.lines(repair.topology)))
     if state == "planned":
         return result
     wanted = plan.pending if state == "restored" else plan.dynamic_left
@@ -275,20 +244,20 @@ def run(module: AnsibleModule, doing: Repair) -> dict:
         return dict(result, changed=wanted, restored=put_back, diff=_diff(view_of(seen), after, wanted))
     # A module continues after its controller was killed, and two repairs at the same time would interfere.
     with work_lock.alone():
-        return carried_out(doing, seen, result, state)
+        return carried_out(repair, seen, result, state)
 
 
-def carried_out(doing: Repair, seen: Observation, result: dict, state: str) -> dict:
+def carried_out(repair: Repair, seen: Observation, result: dict, state: str) -> dict:
     if state == "static":
-        changed = doing.end_cut_off()
-        message = "; ".join(doing.notes) or "there is no interrupted repair"
-        return dict(result, changed=changed, msg=message, **_after(doing, seen, changed))
-    restored = doing.restore()
+        changed = repair.end_cut_off()
+        message = "; ".join(repair.notes) or "there is no interrupted repair"
+        return dict(result, changed=changed, msg=message, **_after(repair, seen, changed))
+    restored = repair.restore()
     changed = bool(restored.shards or restored.notes)
     names = {str(shard): host for shard, host in restored.shards.items()}
     back = ["%s restored after %.0f s" % (repair_plan.are(list(restored.shards)), restored.elapsed)] if restored.shards else []
     message = "; ".join([*back, *restored.notes]) or "no shard is forgotten"
-    return dict(result, changed=changed, restored=names, msg=message, **_after(doing, seen, changed))
+    return dict(result, changed=changed, restored=names, msg=message, **_after(repair, seen, changed))
 
 
 def renamed(module: AnsibleModule, topology: Topology) -> dict:
@@ -301,8 +270,8 @@ def renamed(module: AnsibleModule, topology: Topology) -> dict:
     return {"changed": changed, "msg": text if changed else "the name is already %s" % node.name, "lost": dict.fromkeys(map(str, shards), node.host)}
 
 
-def _after(doing: Repair, seen: Observation, changed: bool) -> dict:
-    return {"diff": _diff(view_of(seen), view_of(doing.plan()[0]), changed)} if changed else {}
+def _after(repair: Repair, seen: Observation, changed: bool) -> dict:
+    return {"diff": _diff(view_of(seen), view_of(repair.plan()[0]), changed)} if changed else {}
 
 
 def _diff(before: str, after: str, changed: bool) -> dict:
@@ -330,9 +299,9 @@ def main() -> None:
         by_host(params["evidence"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))
-    doing = Repair(topology, given, params["timeout"], params["request_timeout"])
+    repair = Repair(topology, given, params["timeout"], params["request_timeout"])
     try:
-        result = renamed(module, topology) if params["state"] == "renamed" else run(module, doing)
+        result = renamed(module, topology) if params["state"] == "renamed" else run(module, repair)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except (CallFailed, NotRestored, work_lock.StillAtWork) as error:

@@ -44,7 +44,7 @@ class MembershipRefused(Failure):
     kind = "membership.refused"
 
 
-def remove(topology: Topology, name: str, timeout: float, only_look: bool = False) -> bool:
+def remove(topology: Topology, name: str, timeout: float, check_mode: bool = False) -> bool:
     """Remove a member that is no longer in the inventory. Return True if it was in the member list.
 
     name: for a member that never started, etcd's id in hexadecimal.
@@ -68,9 +68,9 @@ def remove(topology: Topology, name: str, timeout: float, only_look: bool = Fals
         )
     if lost:
         raise MembershipRefused(lost)
-    if entry is None or only_look:
+    if entry is None or check_mode:
         return entry is not None
-    _have_another_lead(topology, seen, entry, timeout)
+    _move_leadership(topology, seen, entry, timeout)
     through_any(topology, timeout, lambda etcd: _remove(etcd, entry.id), Patience())
     return True
 
@@ -81,7 +81,7 @@ def _remove(etcd: Etcd, member_id: int) -> None:
         etcd.remove_member(member_id)
 
 
-def _have_another_lead(topology: Topology, seen: Observation, entry: EtcdMember, timeout: float) -> None:
+def _move_leadership(topology: Topology, seen: Observation, entry: EtcdMember, timeout: float) -> None:
     """Move the leadership to another member first: a planned election costs one failed query, an unplanned one several seconds."""
     successor = next(topology.member(one.host) for one in seen.members if one.voting)
 
@@ -127,7 +127,7 @@ class Membership:
         """Return how far the member has joined. Raise MembershipRefused if it hasn't and may not be removed from the list. A healthy member has joined."""
         seen = settled(self._topology, self._timeout, SETTLE)
         entry = self._entry(seen)
-        # A learner that doesn't answer may have lost its data again. It has no vote, so it can safely join once more.
+        # A learner that doesn't answer may have lost its data again. It has no vote, so it can safely join again.
         if entry is not None and entry.learner and any(one.learner and one.host == self._member.host for one in seen.members):
             return Joined.LEARNER
         if any(one.voting and one.host == self._member.host for one in seen.members):
@@ -181,11 +181,11 @@ class Membership:
         # etcd refuses a change within 5 s of another, and while a member is about to lead.
         through_any(self._topology, self._timeout, exchange, Patience())
 
-    def told(self) -> bool:
+    def has_current_address(self) -> bool:
         """Return True if the member list has the member's address from the inventory."""
         return any(self._member.peer_url in one.peer_urls for one in self._listed())
 
-    def tell(self) -> None:
+    def update_address(self) -> None:
         """Change the member's address in the list. It listens there after its next restart; existing connections continue until then."""
         try:
             number = Etcd(self._member.etcd, Client(self._timeout)).status().member_id
@@ -205,7 +205,7 @@ class Membership:
     def initial_cluster(self) -> str:
         """Return etcd's initial-cluster for this host: all members in the current list, even if the inventory has others."""
         listed = self._listed()
-        others = ["%s=%s" % (one.name, one.peer_urls[0]) for one in listed if self._member.peer_url not in one.peer_urls]
+        others = ["%s=%s" % (entry.name, entry.peer_urls[0]) for entry in listed if entry is not self._entry_in(listed)]
         return ",".join([*others, "%s=%s" % (self._member.name, self._member.peer_url)])
 
     def promote(self, timeout: float) -> float:
@@ -234,7 +234,9 @@ class Membership:
         return waited.elapsed
 
     def _entry(self, seen: Observation) -> Optional[EtcdMember]:
+        return self._entry_in(seen.etcd_members or ())
+
+    def _entry_in(self, listed: Tuple[EtcdMember, ...]) -> Optional[EtcdMember]:
         """Find the member by its address, or by its name if the address has changed."""
-        listed = seen.etcd_members or ()
         by_url = next((one for one in listed if self._member.peer_url in one.peer_urls), None)
         return by_url or next((one for one in listed if one.name == self._member.name), None)

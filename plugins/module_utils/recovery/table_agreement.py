@@ -15,7 +15,7 @@ import re
 import time
 from collections import Counter
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Dict, List, Match, Optional, Sequence, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
@@ -66,6 +66,27 @@ class TableAgreement:
         self._node = node
         self._log = log
         self._timeout = timeout
+
+    def reconcile(self, consent: bool, metadata_age: Optional[float], check_mode: bool) -> Tuple[List[str], bool]:
+        """Delete the metadata of tables that the node doesn't have. Return their names, and whether the node needs a restart.
+
+        metadata_age: seconds since the metadata was restored, if it was.
+        """
+        restored_at = datetime.now() - timedelta(seconds=metadata_age or 0)
+        unopened, node = self.look(0 if check_mode else PATIENCE), self._node
+        names = [table.name for table in unopened.missing]
+        # An unmounted disk or an unavailable bucket looks the same.
+        is_certain = unopened.proved and node.wal == node.store == "Local"
+        if names and not is_certain and not consent:
+            raise TablesUnknown(
+                "%s doesn't have %d of the %d tables that HoraeMeta lists there (%s), so their shards can't be opened. Check that its disk is mounted and its "
+                "storage complete, then restart HoraeDB. If these tables are lost permanently, add -e horaedb_forget_tables=%s to horaedb.cluster.repair, or "
+                "in a downtime to horaedb.cluster.downtime -e horaedb_downtime=end --limit %s"
+                % (node.host, len(names), unopened.listed, ", ".join(names), node.host, node.host)
+            )
+        if not check_mode:
+            self.forget(unopened)
+        return names, unopened.stuck or (metadata_age is not None and opened_before(self._log, restored_at))
 
     def look(self, patience: float = PATIENCE, clock: Clock = time) -> UnopenedTables:
         """Wait until each shard is open or has a missing table, then return the missing tables. The final test reports shards that are neither."""

@@ -79,7 +79,7 @@ def plan(topology: Topology, seen: Observation, given: Optional[Places] = None) 
     return _Static(topology, seen, cluster, given or {}, unmapped).plan()
 
 
-def given(topology: Topology, raw: Mapping[str, Any]) -> Dict[int, str]:
+def given(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
     """Parse an operator's assignment: shard -> inventory host or node name, or a copy of the assignment record. Raises ValueError."""
     places: Any = raw.get("shards") if "shards" in raw and "version" in raw else raw
     if not isinstance(places, Mapping):

@@ -102,7 +102,7 @@ class Transaction:
             Do.DISTRUST: self._distrust,
             Do.IMAGE: self._image,
             Do.STAGE: self._stage,
-            Do.MEND: self._mend,
+            Do.CORRECT: self._correct,
             Do.LINK: self._link,
             Do.SELECT: self._select,
             Do.UNSELECT: self._unselect,
@@ -197,7 +197,7 @@ class Transaction:
             return ""
         return str(inspect.manifest(self.host, self.desired.layout.generation(self.found.current)).get("version", ""))
 
-    def _mend(self, name: str) -> None:
+    def _correct(self, name: str) -> None:
         damage = next(d for d in self.found.damage if d.name == name)
         binary = self.desired.binary if self.desired.binary and self.desired.binary.name == name else None
         if damage.kind == "attributes":
@@ -310,7 +310,7 @@ class Transaction:
     def _roll_back(self, why: Exception) -> NoReturn:
         what = "%s: generation %s: %s." % (self.desired.name, self.desired.generation, why)
         if self._lacking:
-            what += " What it needs wasn't there within the %g s before its start: %s." % (self.waits.ready, self._lacking)
+            what += " A service that it needs was missing for %g s before its start: %s." % (self.waits.ready, self._lacking)
         if self._watch:
             tail = self._watch.log_tail(self.waits.lines)
             what += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
@@ -336,7 +336,7 @@ class Transaction:
                 False,
             ) from failure
         raise RolledBack(
-            "%sThe previous generation %s is in place again%s. The failed one is left in %s for a look."
+            "%sThe previous generation %s is in place again%s. The failed one is left in %s for inspection."
             % (what, former, " and ready" if self._restarted else "", self.desired.directory),
             True,
         )

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import posixpath
+from dataclasses import replace
 from typing import Any, Dict, List, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image
@@ -57,18 +58,9 @@ def service(host: Looking, layout: Layout) -> Service:
     )
 
 
-def found(host: Looking, desired: Desired) -> Found:
-    """Read everything that the plan needs."""
-    layout = desired.layout
-    gid = host.gid(desired.group)
-    generations = sorted(
-        (n for n in host.names(layout.generations) if not n.startswith(".")), key=lambda n: _changed(host, layout.generation(n))
-    )
-    present = desired.generation in generations
-    damage = _damage(host, desired, gid) if present else ()
-    lacks_binary = desired.binary is not None and (not present or any(d.name == desired.binary.name for d in damage))
-    record = recorded(host, layout)
-    wanted_record = record_of(desired)
+def installed(host: Looking, layout: Layout) -> Found:
+    """Read the service, its unit and the names of its generations."""
+    generations = [name for name in host.names(layout.generations) if not name.startswith(".")]
     unit = host.read(layout.unit)
     current, previous, staged = (_link(host, layout, name) for name in LINKS)
     return Found(
@@ -77,16 +69,33 @@ def found(host: Looking, desired: Desired) -> Found:
         current=current,
         previous=previous,
         staged=staged,
+        generations=tuple(sorted(generations, key=lambda name: _changed(host, layout.generation(name)))),
+        distrusted=(host.read(layout.distrusted) or b"").decode(errors="replace"),
+    )
+
+
+def found(host: Looking, desired: Desired) -> Found:
+    """Read everything that the plan needs."""
+    layout = desired.layout
+    state = installed(host, layout)
+    if desired.staged:
+        return state
+    gid, generations = host.gid(desired.group), list(state.generations)
+    present = desired.generation in generations
+    damage = _damage(host, desired, gid) if present else ()
+    lacks_binary = desired.binary is not None and (not present or any(d.name == desired.binary.name for d in damage))
+    record = recorded(host, layout)
+    wanted_record = record_of(desired)
+    return replace(
+        state,
         root_ok=all(_has(host.stat(d), PASSAGE_MODE, 0) for d in (layout.root, layout.generations))
         and (not present or _has(host.stat(desired.directory), DIRECTORY_MODE, gid)),
-        generations=tuple(generations),
         leftovers=_hidden(host, layout.generations) + _hidden(host, desired.directory),
         damage=damage,
         outside=tuple(_outside(host, desired)),
         links=tuple(path for path, target in desired.links if not _linked(host, path, desired.fill(target))),
         unwanted=tuple(sorted(set(record["files"] + record["links"]) - set(wanted_record["files"] + wanted_record["links"]))),
         recorded=all(set(wanted_record[kind]) <= set(record[kind]) for kind in wanted_record),
-        distrusted=(host.read(layout.distrusted) or b"").decode(errors="replace"),
         twin=_twin(host, desired, generations, gid) if lacks_binary else None,
         image=desired.image is None or image.present(host, desired.image),
     )

@@ -33,6 +33,6 @@ def locked(path: str, timeout: float, create: bool = True, trace: bool = True) -
             yield
     except file_lock.Busy as busy:
         raise Refused(
-            "another run is at work on %s: %s holds %s and didn't let go within %g s. Wait for it to end, or look at that "
-            "process; the lock vanishes with it." % (os.path.dirname(path), busy.holder or "another process", path, timeout)
+            "another run is changing %s: %s holds %s and didn't release it within %g s. Wait for it to end, or check that "
+            "process; the lock ends with it." % (os.path.dirname(path), busy.holder or "another process", path, timeout)
         ) from None

@@ -21,8 +21,11 @@ from typing import List, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Desired, generation_of
 
+STAGED = "staged"
 STARTED = "started"
 RESTARTED = "restarted"
+# The states that install a generation.
+INSTALLING = (STAGED, STARTED, RESTARTED)
 
 # The generation of a process without one. It was started before this collection replaced its unit.
 FOREIGN = "unknown"
@@ -96,7 +99,7 @@ class Do(str, enum.Enum):
     DISTRUST = "distrust"
     IMAGE = "image"
     STAGE = "stage"
-    MEND = "mend"
+    CORRECT = "correct"
     LINK = "link"
     SELECT = "select"
     UNSELECT = "unselect"
@@ -139,23 +142,23 @@ def edited(desired: Desired, found: Found) -> bool:
 
 
 def plan(desired: Desired, found: Found, state: str, force: bool = False, keep: int = 3) -> Tuple[Step, ...]:
-    """Return the steps from `found` to `desired`, none if they match. `state` is STARTED or RESTARTED."""
-    prepare = _outside(desired, found) + _generation(desired, found)
-    activate = _service(desired, found, state, force)
+    """Return the steps from `found` to `desired`, none if they match. `state` is one of INSTALLING."""
+    prepare = [] if desired.staged else _outside(desired, found) + _generation(desired, found)
+    activate = [] if state == STAGED else _service(desired, found, state, force)
     return tuple(prepare + activate + _prune(desired, found, prepare + activate, keep))
 
 
 def _outside(desired: Desired, found: Found) -> List[Step]:
     steps = [Step(Do.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in found.leftovers]
     if not found.recorded:
-        steps.append(Step(Do.RECORD, "note what is put outside of %s" % desired.root))
+        steps.append(Step(Do.RECORD, "record the files outside of %s" % desired.root))
     # A sysusers.d file creates the group that owns everything else.
     ranked = sorted(desired.outside, key=lambda f: f.apply != "sysusers")
     wrong = {d.name: d for d in found.outside}
     for wanted in ranked:
         if wanted.path in wrong:
             steps.append(Step(Do.OUTSIDE, "%s %s" % (_verb(wrong[wanted.path]), wanted.path), wanted.path))
-    steps += [Step(Do.FORGET, "remove %s, which is wanted no more" % path, path) for path in found.unwanted]
+    steps += [Step(Do.FORGET, "remove %s, which is no longer needed" % path, path) for path in found.unwanted]
     if not found.root_ok:
         steps.append(Step(Do.OWN, "set owner and mode of %s and of its generation" % desired.root))
     return steps
@@ -171,7 +174,7 @@ def _generation(desired: Desired, found: Found) -> List[Step]:
         # Record this before the correction. After an interruption nothing else would show that the process may have read the edited file.
         if edited(desired, found) and found.service.running == desired.generation and found.trusted:
             steps.append(Step(Do.DISTRUST, "note that the running process may have read a file edited by hand"))
-        steps += [Step(Do.MEND, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in found.damage]
+        steps += [Step(Do.CORRECT, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in found.damage]
     return steps + [Step(Do.LINK, "link %s" % path, path) for path in found.links]
 
 
@@ -180,7 +183,7 @@ def _service(desired: Desired, found: Found, state: str, force: bool) -> List[St
     replaced = found.unit != desired.unit or service.needs_reload
     switch = [Step(Do.SWITCH, "switch %s to generation %s" % (desired.layout.unit, wanted))] if replaced else []
     enable = [] if service.enabled else [Step(Do.ENABLE, "enable %s" % desired.layout.service)]
-    read = [Step(Do.RELOAD, "make systemd read it")]
+    read = [Step(Do.RELOAD, "reload systemd")]
     ready = [Step(Do.READY, "wait until %s is ready" % desired.name), Step(Do.SETTLE, "make %s current" % wanted)]
     in_place = switch + enable + (read if switch or enable else [])
 

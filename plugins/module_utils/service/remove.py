@@ -47,7 +47,7 @@ def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Ou
         if not ours or host.target(layout.unit) is not None:
             raise Refused("%s doesn't come from this collection: it is left alone, and so is the rest. Remove it by hand." % layout.unit)
         steps += [Step(Do.DISABLE, "disable %s" % layout.service), Step(Do.REMOVE, "remove %s" % layout.unit, layout.unit)]
-        steps.append(Step(Do.RELOAD, "make systemd forget it"))
+        steps.append(Step(Do.RELOAD, "reload systemd"))
     steps += [Step(Do.REMOVE, "remove %s" % path, path) for path in _outside_paths(host, layout, record, files, links)]
     steps += [Step(Do.RMDIR, "remove %s if it is empty" % path, path) for path in sorted(record["made"], reverse=True) if host.stat(path)]
     manifests = [inspect.manifest(host, layout.generation(name)) for name in host.names(layout.generations)]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from typing import Any, Callable, Dict, List, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of
@@ -28,6 +29,7 @@ _NOTHING: Dict[str, Any] = {
     "previous": None,
     "staged": None,
     "stale": False,
+    "damaged": False,
     "started": False,
     "restarted": False,
     "rolled_back": None,
@@ -44,11 +46,23 @@ def run(host: Host, options: Mapping[str, Any], check_mode: bool = False, with_d
         return _take_away(host, options, check_mode, with_diff)
     if options["state"] == "rerun":
         return _rerun(host, options, check_mode)
-    return _converge(host, options, check_mode, with_diff)
+    return _converge(host, service_spec.from_options(options), options, check_mode, with_diff)
 
 
-def _converge(host: Host, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
-    desired = service_spec.from_options(options)
+def activate(host: Host, options: Mapping[str, Any], generation: str, check_mode: bool = False) -> Dict[str, Any]:
+    """Start or restart a generation that is already on the host, by default the unit's. Otherwise like run()."""
+    layout = Layout(options["name"], service_spec.root_of(options))
+    generation = generation or service_spec.generation_of((host.read(layout.unit) or b"").decode(errors="replace")) or ""
+    unit = host.read(posixpath.join(layout.generation(generation), layout.service))
+    if unit is not None:
+        return _converge(host, service_spec.from_generation(layout, generation, unit.decode()), options, check_mode, False)
+    if check_mode:
+        # Check mode hasn't staged it.
+        return {"changed": True, "steps": ["start generation %s" % generation]}
+    raise Refused("%s has no generation %s in %s. Run horaedb.cluster.site to install it." % (layout.name, generation, layout.root))
+
+
+def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
     found = inspect.found(host, desired)
     steps = plan.plan(desired, found, options["state"], options["force"], options["keep"])
     packages = _packages(host, options)
@@ -79,7 +93,7 @@ def _converge(host: Host, options: Mapping[str, Any], check_mode: bool, with_dif
         return done
     # The process was left running, but has died since, for example in a crash loop. There is no need to wait for a rolling
     # restart, and the staged generation may fix the cause.
-    then = _converge(host, options, check_mode, False)
+    then = _converge(host, desired, options, check_mode, False)
     return dict(then, changed=True, steps=done["steps"] + then["steps"], before=done["before"], **result)
 
 
@@ -137,7 +151,7 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
     unit = host.read(layout.unit)
     generation = service_spec.generation_of(unit.decode(errors="replace")) if unit else None
     if generation is None:
-        raise Refused("%s isn't deployed on this host, so there is nothing to restart: site.yml does that." % layout.service)
+        raise Refused("%s isn't deployed on this host, so there is nothing to restart. Run horaedb.cluster.site." % layout.service)
     service = inspect.service(host, layout)
     steps = remove.rerun_plan(layout, service)
     result = dict(_NOTHING, changed=True, steps=[step.words for step in steps], running=generation, generation=generation)
@@ -227,6 +241,7 @@ def outcome(host: Looking, desired: Desired, found: Found, steps: Tuple[Step, ..
         previous=found.previous,
         staged=found.staged,
         stale=plan.stale(desired, found),
+        damaged=bool(found.damage) or not found.image,
         version=str(known.get("version", "")),
         before=_in_use(host, desired, found),
         after=_in_use(host, desired, found),
@@ -247,7 +262,7 @@ def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, found: Fou
 
     kinds = {step.do for step in steps}
     # A new generation is tested and compared when it is staged.
-    if not options["downgrade"] and desired.generation in found.generations:
+    if not options["downgrade"] and not desired.staged and desired.generation in found.generations:
         known = inspect.manifest(host, desired.directory)
         not_older(desired.name, str(known.get("version", "")), str(_in_use(host, desired, found).get("version", "")))
     # A staged generation may be started when the daemon is already stopped. It is then too late to refuse.

@@ -24,6 +24,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import con
 LAYOUT = 1
 
 MARK = "HORAE_GENERATION"
+# The end of the comment of every account that the collection creates. Only these accounts are ever removed.
+ACCOUNT_MARK = "(created by horaedb.cluster)"
 MANIFEST = "manifest.json"
 ENVIRONMENT = "environment"
 # The operator's own lines in a unit follow this line. verify.py refuses them if systemd would ignore them.
@@ -134,6 +136,8 @@ class Desired:
     image: Optional[Image] = None
     # Text that the program's version output must contain; empty if any output is valid. Not part of the generation, because it doesn't change the process.
     product: str = ""
+    # The digest of a generation that is already on the host. Only name, root and unit_text are needed to start it.
+    staged: str = ""
 
     @cached_property
     def layout(self) -> Layout:
@@ -153,7 +157,7 @@ class Desired:
             self.environment,
             self.unit_text,
         )
-        return hashlib.sha256(json.dumps(parts).encode()).hexdigest()[:12]
+        return self.staged or hashlib.sha256(json.dumps(parts).encode()).hexdigest()[:12]
 
     @property
     def _runs(self) -> Union[Tuple[str, ...], str]:
@@ -252,6 +256,11 @@ def from_options(options: Mapping[str, Any]) -> Desired:
         image=image,
         product=options.get("product") or "",
     )
+
+
+def from_generation(layout: Layout, generation: str, unit: str) -> Desired:
+    """Create the desired state from a generation on the host and its unit."""
+    return Desired(layout.name, layout.root, "", "", None, "", (), (), unit, (), (), (), staged=generation)
 
 
 def root_of(options: Mapping[str, Any]) -> str:

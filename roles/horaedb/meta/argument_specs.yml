@@ -178,6 +178,5 @@ argument_specs:
       - Waits until the rest of the cluster is healthy, restarts the data node, and waits until it has its shards again.
       - If the node isn't back within 4 s, the role moves HoraeMeta's leadership, because a new leader doesn't expire nodes from which it has had no heartbeat.
         With a single member, it restarts that member while the data node is down.
-      - With a single member and static topology, the entry point C(main) must have run on this host earlier in the same run.
       - Use it with C(serial) 1. If the new generation doesn't become ready, the role restores the previous one.
     options: *options

@@ -1,6 +1,76 @@
 ---
-# For plays after preflight, such as site.yml. Starts HoraeDB if it isn't running. A running process keeps its generation until its restart (restart.yml).
-- name: Converge HoraeDB
-  ansible.builtin.import_tasks: daemon.yml
+# Stages HoraeDB's program, configuration and unit, and starts it unless it is running. A running process keeps its generation until its restart.
+# plugins/action/daemon.py sends the program to the host, and plugins/module_utils/service/run.py does the work there.
+- name: Apply HoraeDB's desired state
+  horaedb.cluster.daemon:
+    name: horaedb
+    state: "{{ __horaedb_state }}"
+    downgrade: "{{ lookup('horaedb.cluster.input', 'horaedb_cluster_allow_downgrade') | default(false, true) | bool }}"
+    root: "{{ horaedb_install_dir | normpath }}"
+    user: "{{ horaedb_user }}"
+    group: "{{ horaedb_user }}"
+    binary: "{{ __horaedb_parts.binary if horaedb_install_method == 'binary' else omit }}"
+    image: "{{ __horaedb_parts.image if horaedb_install_method != 'binary' else omit }}"
+    product: HoraeDB
+    configs:
+      - name: horaedb.toml
+        content: >-
+          {{ lookup('horaedb.cluster.run', 'topology') | horaedb.cluster.horaedb_config(inventory_hostname, horaedb_settings, horaedb_object_store, horaedb_wal)
+             | horaedb.cluster.to_toml }}
+    environment: "{{ horaedb_environment }}"
+    unit: "{{ __horaedb_parts.unit | horaedb.cluster.service_unit }}"
+    files: "{{ __horaedb_parts.files | horaedb.cluster.host_files }}"
+    links:
+      - path: "{{ horaedb_config_dir | normpath }}/horaedb.toml"
+        target: "@current@/horaedb.toml"
+    ports: "{{ lookup('horaedb.cluster.run', 'node').ports.values() | list }}"
+    paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') + [horaedb_log_dir | normpath] }}"
+    start_after: {kind: leader, topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"}
+    # For the reasons, see plugins/module_utils/procedures/context.py.
+    crashes: 6
+    min_age: 30
+    ready: {kind: node, topology: "{{ lookup('horaedb.cluster.run', 'topology') }}", host: "{{ inventory_hostname }}"}
+    ready_timeout: "{{ horaedb_ready_timeout | int }}"
+    log: &log "{{ horaedb_log_dir | normpath }}/horaedb.log"
+    keep: "{{ horaedb_keep_generations | int }}"
+  register: horaedb_result
   vars:
-    __horaedb_state: started
+    __horaedb_parts:
+      binary:
+        name: horaedb-server
+        src: "{{ horaedb_binary }}"
+        checksum: "{{ horaedb_checksum }}"
+        image_path: "{{ horaedb_image_binary }}"
+        hint: It is set by horaedb_binary and horaedb_checksum.
+        version_command: [-V]
+      image:
+        engine: "{{ horaedb_install_method }}"
+        src: "{{ horaedb_binary }}"
+        checksum: "{{ horaedb_checksum }}"
+        program: "{{ horaedb_image_binary }}"
+        hint: >-
+          The variables are horaedb_binary, horaedb_checksum and horaedb_image_binary, and for a login horaedb_cluster_registry_username and
+          horaedb_cluster_registry_password.
+        version_command: [-V]
+      unit:
+        description: HoraeDB data node of {{ preflight_result.topology.cluster }}
+        after: [horaedb-meta-proxy.service]
+        # After 8 % of clean stops the process panics while it exits, without losing a row.
+        success_exit_status: [1]
+        user: "{{ horaedb_user }}"
+        group: "{{ horaedb_user }}"
+        command: "{{ '@dir@/horaedb-server' if horaedb_install_method == 'binary' else horaedb_image_binary }} --config @dir@/horaedb.toml"
+        writable: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+        log: *log
+        stop_timeout: "{{ horaedb_stop_timeout | int }}"
+        limit_nofile: "{{ horaedb_limit_nofile | int }}"
+        private_users: "{{ horaedb_private_users | bool }}"
+        extra: "{{ horaedb_service_options }}"
+        container: >-
+          {{ none if horaedb_install_method == 'binary'
+             else dict(engine=horaedb_install_method, name='horaedb', environment=horaedb_environment | list, options=horaedb_engine_options) }}
+      files:
+        name: horaedb
+        user: "{{ horaedb_user }}"
+        data_dirs: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+        log_dir: "{{ horaedb_log_dir | normpath }}"

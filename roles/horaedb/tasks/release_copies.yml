@@ -7,6 +7,5 @@
   delegate_to: "{{ item }}"
   loop: "{{ ansible_play_hosts_all | select('in', groups['horaedb']) }}"
   when: (hostvars[item].horaedb_data_copy | default({})).held | default([]) | length > 0
-  ignore_errors: true  # The operator is to read why the backup failed, and not of this.
+  failed_when: false  # The operator needs the backup's error.
   ignore_unreachable: true
-  register: __horaedb_released

@@ -1,16 +1,15 @@
 ---
 # Data, logs and accounts are removed only with horaedb_cluster_destroy_data.
 - name: Remove HoraeDB
-  ansible.builtin.import_tasks: daemon.yml
+  ansible.builtin.import_tasks: converge.yml
   vars:
     __horaedb_state: absent
-    __horaedb_ready: {}
 
 - name: Remove remaining files
   ansible.builtin.include_role:
     name: horaedb.cluster.operation
     tasks_from: remove_data
   vars:
-    operation_data_paths: "{{ __horaedb_dirs + [horaedb_log_dir | normpath, '/run/horaedb-data.lock'] }}"
+    operation_data_paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') + [horaedb_log_dir | normpath, '/run/horaedb-data.lock'] }}"
     operation_data_user: "{{ horaedb_user }}"
     operation_kept: "{{ horaedb_result.kept | default([]) }}"

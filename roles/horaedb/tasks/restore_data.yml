@@ -1,17 +1,14 @@
 ---
 # HoraeDB must be stopped.
 - name: Create the user that owns the data
-  ansible.builtin.user:
-    name: "{{ horaedb_user }}"
-    system: true
-    home: "{{ horaedb_data_dir | normpath }}"
-    create_home: false
-    shell: /usr/sbin/nologin
+  horaedb.cluster.procedure:
+    name: create_account
+    options: {user: "{{ horaedb_user }}", home: "{{ horaedb_data_dir | normpath }}"}
 
 - name: Restore its data
   horaedb.cluster.data_copy:
     state: restored
-    paths: "{{ __horaedb_dirs }}"
+    paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
     archive: "{{ horaedb_data_restore_from }}"
     user: "{{ horaedb_user }}"
     root: "{{ horaedb_install_dir | normpath }}"

@@ -1,31 +1,12 @@
 ---
 # While HoraeDB runs again. One data node at a time, because they may share the target disk or the network path to it.
-- name: Renew the operation lock
-  ansible.builtin.include_role: &renew
-    name: horaedb.cluster.operation
-    tasks_from: renew_lock
-  vars: &writing
-    operation_step: write the copy of {{ inventory_hostname }}
-    operation_lock_ttl: "{{ (horaedb_downtime_timeout | default(3600) | int) + 600 }}"
-
-- name: Write the archive
-  horaedb.cluster.data_copy:
-    state: saved
-    held: true
-    same_disk: "{{ horaedb_data_backup_same_disk | default(false) | bool }}"
-    paths: "{{ __horaedb_dirs }}"
-    archive: "{{ __horaedb_copy }}"
-  register: __horaedb_written
-  timeout: "{{ horaedb_downtime_timeout | default(3600) | int }}"
-  # If the disk had no space for the kept data, the archive was already written during the downtime.
-  when: horaedb_data_copy.archive is none
-
-- name: Renew the operation lock again
-  ansible.builtin.include_role: *renew
-  vars: *writing
-
-- name: Read the copy again
-  horaedb.cluster.data_copy:
-    state: verified
-    archive: "{{ horaedb_data_copy.archive or __horaedb_written.archive }}"
-  timeout: "{{ horaedb_downtime_timeout | default(3600) | int }}"
+# plugins/module_utils/procedures/write_archive.py
+- name: Write and verify the archive
+  horaedb.cluster.procedure:
+    name: write_archive
+    options:
+      path: "{{ horaedb_data_copy.archive or lookup('horaedb.cluster.run', 'archive') }}"
+      is_written: "{{ horaedb_data_copy.archive is not none }}"
+      same_disk: "{{ horaedb_data_backup_same_disk | default(false) | bool }}"
+      duration: &write_and_read "{{ 2 * horaedb_downtime_timeout | default(3600) | int }}"
+  timeout: *write_and_read

@@ -5,5 +5,5 @@
     groups: horaemeta_moved
   changed_when: false
 
-- name: Stage the configuration without the former port
-  ansible.builtin.import_tasks: converge.yml
+- name: Restart the member without the former port
+  ansible.builtin.import_tasks: restart.yml

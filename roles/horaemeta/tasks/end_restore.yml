@@ -2,7 +2,7 @@
 # If the run is interrupted before this point, the next repair.yml repeats all of it.
 - name: Mark the restore as complete
   horaedb.cluster.meta_restore:
-    topology: "{{ __horaemeta_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     host: "{{ inventory_hostname }}"
     state: ended
   when:

@@ -4,10 +4,9 @@
   ansible.builtin.import_tasks: unschedule_snapshots.yml
 
 - name: Remove HoraeMeta
-  ansible.builtin.import_tasks: daemon.yml
+  ansible.builtin.import_tasks: converge.yml
   vars:
     __horaemeta_state: absent
-    __horaemeta_ready: {}
 
 # Only the snapshots, because the directory may contain other files.
 - name: Remove the snapshots

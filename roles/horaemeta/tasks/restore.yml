@@ -4,7 +4,7 @@
 - name: Find sources for the restore
   horaedb.cluster.meta_restore:
     state: listed
-    topology: "{{ __horaemeta_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     host: "{{ inventory_hostname }}"
     snapshot_dir: "{{ horaemeta_snapshot_dir | normpath }}"
     etcdctl: "{{ horaemeta_etcdctl | default('etcdctl') }}"
@@ -61,15 +61,14 @@
 
     # A reinstalled host doesn't have this user yet. The later steps install everything else.
     - name: Create the user that owns the data
-      ansible.builtin.user:
-        name: "{{ horaemeta_user }}"
-        system: true
-        create_home: false
+      horaedb.cluster.procedure:
+        name: create_account
+        options: {user: "{{ horaemeta_user }}", home: "{{ horaemeta_data_dir | normpath }}"}
 
     - name: Prepare the restored directories
       horaedb.cluster.meta_restore:
         state: staged
-        topology: "{{ __horaemeta_topology }}"
+        topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
         host: "{{ inventory_hostname }}"
         source: "{{ horaemeta_snapshot_dir | normpath }}/restored"
         time: "{{ preflight_result.operation.since }}"
@@ -78,7 +77,7 @@
     - name: Stop HoraeMeta and replace its directories
       horaedb.cluster.meta_restore:
         state: restored
-        topology: "{{ __horaemeta_topology }}"
+        topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
         host: "{{ inventory_hostname }}"
         user: "{{ horaemeta_user }}"
         time: "{{ preflight_result.operation.since }}"

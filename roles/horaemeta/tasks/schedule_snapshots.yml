@@ -23,7 +23,7 @@
     state: started
     enabled: true
     daemon_reload: true
-  register: __horaemeta_snapshot_timer
+  register: __horaemeta_timer
   # In check mode the timer may not exist yet.
   when: not ansible_check_mode
 
@@ -31,7 +31,7 @@
 - name: Test the schedule with a first snapshot
   when:
     - not ansible_check_mode
-    - __horaemeta_snapshot_program is changed or __horaemeta_snapshot_timer is changed
+    - __horaemeta_snapshot_program is changed or __horaemeta_timer is changed
   block:
     - name: Take a snapshot as the timer does
       ansible.builtin.systemd_service:
@@ -51,4 +51,4 @@
       ansible.builtin.fail:
         msg: >-
           The first snapshot with horaemeta_etcdctl={{ horaemeta_etcdctl | default('etcdctl') }} failed on {{ inventory_hostname }}, and its timer is disabled:
-          {{ __horaemeta_snapshot_messages.stdout }}. Correct the cause and run schedule_backups.yml again.
+          {{ __horaemeta_snapshot_messages.stdout }}. Correct the cause and run horaedb.cluster.schedule_backups again.

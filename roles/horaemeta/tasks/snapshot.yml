@@ -2,7 +2,7 @@
 # Saves HoraeMeta's metadata on the disk of every member.
 - name: Save HoraeMeta's metadata
   horaedb.cluster.meta_snapshot:
-    topology: "{{ __horaemeta_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     host: "{{ inventory_hostname }}"
     path: "{{ horaemeta_snapshot_dir | normpath }}"
     keep: "{{ horaemeta_snapshot_keep | int }}"

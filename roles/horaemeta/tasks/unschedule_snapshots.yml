@@ -15,6 +15,5 @@
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: "{{ __horaemeta_snapshot_files + __horaemeta_metrics }}"
-  vars:
-    __horaemeta_metrics: "{{ [horaemeta_snapshot_textfile_dir ~ '/horaemeta_snapshot.prom'] if horaemeta_snapshot_textfile_dir | default('') else [] }}"
+  loop: >-
+    {{ __horaemeta_snapshot_files + ([horaemeta_snapshot_textfile_dir ~ '/horaemeta_snapshot.prom'] if horaemeta_snapshot_textfile_dir | default('') else []) }}

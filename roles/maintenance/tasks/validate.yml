@@ -6,7 +6,8 @@
       or -e '{"horaedb_downtime_command": "..."}'. A host with only a member accepts the last two.
       horaedb_downtime_timeout is a number of seconds. No host has been touched.
   when: >-
-    ((horaedb_downtime is defined) if __maintenance_work else (not __maintenance_one_node))
+    (horaedb_downtime is defined) == __maintenance_has.work
+    or (horaedb_downtime is defined and (ansible_play_hosts_all | length > 1 or inventory_hostname not in groups['horaedb'] | default([])))
     or horaedb_downtime | default('begin') not in ['begin', 'end']
     or horaedb_downtime_timeout | default(600) | int < 1
   any_errors_fatal: true

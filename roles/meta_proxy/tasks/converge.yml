@@ -1,8 +1,46 @@
 ---
-# For plays after preflight, such as site.yml.
-- name: Converge the proxy
-  ansible.builtin.import_tasks: daemon.yml
-  when: __meta_proxy_wanted
+- name: Apply the proxy's desired state
+  horaedb.cluster.daemon:
+    name: horaedb-meta-proxy
+    state: "{{ __meta_proxy_state }}"
+    root: "{{ meta_proxy_install_dir | normpath }}"
+    user: "{{ meta_proxy_user }}"
+    group: "{{ meta_proxy_user }}"
+    executable: "{{ meta_proxy_executable | normpath }}"
+    packages:
+      - name: "{{ meta_proxy_package }}"
+        provides: "{{ meta_proxy_executable | normpath }}"
+        unused_service: haproxy.service
+    configs:
+      - name: haproxy.cfg
+        content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
+    checks:
+      - ["{{ meta_proxy_executable | normpath }}", -c, -f, "@dir@/haproxy.cfg"]
+    unit: "{{ __meta_proxy_parts.unit | horaedb.cluster.service_unit }}"
+    files: "{{ __meta_proxy_parts.files | horaedb.cluster.host_files }}"
+    ports: ["{{ meta_proxy_port | int }}"]
+    ready: "{{ __meta_proxy_parts.ready[__step.ready | default('leader')] }}"
+    ready_timeout: "{{ meta_proxy_ready_timeout | int }}"
+    log: &log "{{ meta_proxy_log_dir | normpath }}/horaedb-meta-proxy.log"
+    keep: "{{ meta_proxy_keep_generations | int }}"
+  register: meta_proxy_result
+  when: __meta_proxy_state == 'absent' or lookup('horaedb.cluster.run', 'has_proxies')
   vars:
-    # Restart the proxy if HoraeDB is down: it isn't in use, and with the members' old ports it would prevent HoraeDB's start.
-    __meta_proxy_state: "{{ 'restarted' if inventory_hostname in preflight_result.silent_nodes | default([]) else 'started' }}"
+    __meta_proxy_parts:
+      unit:
+        description: haproxy in front of HoraeMeta
+        user: "{{ meta_proxy_user }}"
+        group: "{{ meta_proxy_user }}"
+        command: "{{ meta_proxy_executable | normpath }} -db -f @dir@/haproxy.cfg"
+        log: *log
+        limit_nofile: "{{ meta_proxy_limit_nofile | int }}"
+        private_users: "{{ meta_proxy_private_users | bool }}"
+      files:
+        name: horaedb-meta-proxy
+        user: "{{ meta_proxy_user }}"
+        data_dirs: []
+        log_dir: "{{ meta_proxy_log_dir | normpath }}"
+      # A play that waits for HoraeMeta's first leader later selects `port`.
+      ready:
+        leader: {kind: http, url: "http://127.0.0.1:{{ meta_proxy_port | int }}/health"}
+        port: {kind: tcp, host: 127.0.0.1, port: "{{ meta_proxy_port | int }}"}

@@ -1,7 +1,7 @@
 ---
 # Data, logs and accounts are removed only with horaedb_cluster_destroy_data.
 - name: Remove the proxy
-  ansible.builtin.import_tasks: daemon.yml
+  ansible.builtin.import_tasks: converge.yml
   vars:
     __meta_proxy_state: absent
 

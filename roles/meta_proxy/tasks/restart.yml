@@ -1,6 +1,5 @@
 ---
 - name: Restart the proxy
-  ansible.builtin.import_tasks: daemon.yml
-  when: __meta_proxy_wanted
+  ansible.builtin.import_tasks: converge.yml
   vars:
     __meta_proxy_state: restarted

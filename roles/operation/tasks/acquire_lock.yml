@@ -4,7 +4,7 @@
 - name: Acquire the operation lock and read the cluster
   horaedb.cluster.operation:
     state: begun
-    topology: "{{ __operation_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
   register: operation_acquired_lock
   run_once: true
   any_errors_fatal: true

@@ -3,6 +3,6 @@
 - name: Refuse pending changes
   ansible.builtin.fail:
     msg: >-
-      {{ inventory_hostname }} differs from the inventory: {{ __operation_unapplied | join(', ') }}. Nothing was restarted.
+      {{ inventory_hostname }} differs from the inventory: {{ lookup('horaedb.cluster.run', 'pending_changes') | join(', ') }}. Nothing was restarted.
       Run horaedb.cluster.site to apply the changes, or revert them in the inventory and run the same command again.
-  when: __operation_unapplied | length > 0
+  when: lookup('horaedb.cluster.run', 'pending_changes') | length > 0

@@ -21,21 +21,8 @@
     moving: "{{ preflight_result.moving | selectattr('daemon', 'eq', 'horaedb') | map(attribute='host') | list }}"
     nodes: "{{ groups['horaedb'] | default([]) | select('in', moving + preflight_result.down) if moving else [] }}"
 
-# The groups for the plays in move.yml, in the order of a restart.
-- name: Select the members to move
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: horaemeta_to_move
-  loop: "{{ groups['horaemeta'] | default([]) | horaedb.cluster.roll_order(hostvars, [], true) | select('in', members) }}"
+- name: Select the daemons to move
+  ansible.builtin.add_host: {name: "{{ item.host }}", groups: "{{ item.group }}"}
+  loop: "{{ lookup('horaedb.cluster.run', 'moves') }}"
+  loop_control: {label: "{{ item.host }}"}
   changed_when: false
-  vars:
-    members: "{{ preflight_result.moving | selectattr('daemon', 'eq', 'horaemeta') | map(attribute='host') | list }}"
-
-- name: Select the data nodes to move
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: horaedb_to_move
-  loop: "{{ groups['horaedb'] | default([]) | horaedb.cluster.roll_order(hostvars, [], true) | select('in', nodes + preflight_result.down) }}"
-  changed_when: false
-  vars:
-    nodes: "{{ preflight_result.moving | selectattr('daemon', 'eq', 'horaedb') | map(attribute='host') | list }}"

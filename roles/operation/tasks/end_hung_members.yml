@@ -8,7 +8,7 @@
 
 - name: End hung members
   horaedb.cluster.meta_leader:
-    topology: "{{ __operation_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     state: cured
     host: "{{ item }}"
   delegate_to: "{{ item }}"

@@ -1,9 +1,9 @@
 ---
 - name: Find data nodes with missing shards
   horaedb.cluster.cluster_info:
-    topology: "{{ __operation_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     settle: 5
-  register: operation_seen
+  register: __operation_cluster
   run_once: true
   when: groups['horaedb_to_restart'] | length > 1
 
@@ -15,4 +15,4 @@
   changed_when: false
   vars:
     chosen: "{{ groups['horaedb_to_restart'] }}"
-    lacking: "{{ (operation_seen.summary | default({'nodes': {}})).nodes | dict2items | selectattr('value.lacks') | map(attribute='key') | list }}"
+    lacking: "{{ (__operation_cluster.summary | default({'nodes': {}})).nodes | dict2items | selectattr('value.lacks') | map(attribute='key') | list }}"

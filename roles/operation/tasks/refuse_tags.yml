@@ -3,9 +3,7 @@
 - name: Refuse tags that match no task
   ansible.builtin.fail:
     msg: >-
-      {{ __operation_unmatched_tags }} has no effect, because the playbooks of horaedb.cluster have no tags. Use --limit to choose hosts, or run the playbook
-      for the operation that you need: docs/operations.md lists them.
-  when: __operation_unmatched_tags | length > 0
+      {{ ansible_run_tags | horaedb.cluster.unmatched_tags(ansible_skip_tags) }} has no effect, because the playbooks of horaedb.cluster have no tags.
+      Use --limit to choose hosts, or run the playbook for the operation that you need: docs/operations.md lists them.
+  when: ansible_run_tags | horaedb.cluster.unmatched_tags(ansible_skip_tags) | length > 0
   run_once: true
-  vars:
-    __operation_unmatched_tags: "{{ ansible_run_tags | horaedb.cluster.unmatched_tags(ansible_skip_tags) }}"

@@ -4,16 +4,14 @@
 - name: Release the operation lock
   horaedb.cluster.operation:
     state: ended
-    result: "{{ __operation_result }}"
-    reason: "{{ __operation_reason }}"
-    topology: "{{ __operation_topology }}"
+    result: "{{ 'failed' if __operation_failures is defined else 'ok' }}"
+    reason: "{{ __operation_failures.message | default('') }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     operation: "{{ preflight_result.operation }}"
-    now: "{{ __operation_now }}"
-    before: "{{ __operation_daemons.before }}"
-    after: "{{ __operation_daemons.after }}"
+    now: "{{ lookup('horaedb.cluster.run', 'now') }}"
+    before: "{{ lookup('horaedb.cluster.run', 'daemons', 'before') }}"
+    after: "{{ lookup('horaedb.cluster.run', 'daemons', 'after') }}"
   register: __operation_end
   run_once: true
   # Before the first deployment, the lock is a file on the host from which it was acquired.
-  delegate_to: "{{ inventory_hostname if __operation_lived else operation_acquired_lock.host | default(inventory_hostname) }}"
-  vars:
-    __operation_lived: "{{ (preflight_result | default({})).lives | default(true) }}"
+  delegate_to: "{{ inventory_hostname if preflight_result.lives | default(true) else operation_acquired_lock.host | default(inventory_hostname) }}"

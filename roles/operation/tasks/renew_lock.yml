@@ -3,8 +3,8 @@
 - name: Renew the operation lock
   horaedb.cluster.operation:
     state: step
-    topology: "{{ __operation_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     operation: "{{ preflight_result.operation }}"
-    now: "{{ __operation_now }}"
+    now: "{{ lookup('horaedb.cluster.run', 'now') }}"
     name: "{{ operation_step }}"
     ttl: "{{ operation_lock_ttl }}"

@@ -3,31 +3,25 @@
 # well. One member is ended at most six times in a row within ten minutes.
 - name: Wait until the cluster is healthy{{ ", test it and release the lock" if operation_prove else "" }}
   horaedb.cluster.cluster_ready:
-    topology: "{{ __operation_topology }}"
+    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     scope: "{{ operation_scope }}"
     without: "{{ operation_without | default(omit, true) }}"
     later: "{{ operation_later }}"
     away: "{{ preflight_result.away | default([]) + operation_away }}"
     expect: "{{ operation_expect }}"
     settled: "{{ operation_settled }}"
-    restarted: "{{ __operation_restarted }}"
+    restarted: "{{ lookup('horaedb.cluster.run', 'restarted_nodes') }}"
     timeout: "{{ operation_timeout }}"
-    stable: "{{ 1 if operation_prove and __operation_untouched else omit }}"
+    stable: "{{ 1 if operation_prove and lookup('horaedb.cluster.run', 'is_unchanged') else omit }}"
     prove: "{{ operation_prove }}"
     record: "{{ operation_prove }}"
     operation: "{{ preflight_result.operation if operation_prove and not operation_goes_on else omit }}"
-    now: "{{ __operation_now }}"
-    before: "{{ __operation_daemons.before if operation_prove else omit }}"
-    after: "{{ __operation_daemons.after if operation_prove else omit }}"
+    now: "{{ lookup('horaedb.cluster.run', 'now') }}"
+    before: "{{ lookup('horaedb.cluster.run', 'daemons', 'before') if operation_prove else omit }}"
+    after: "{{ lookup('horaedb.cluster.run', 'daemons', 'after') if operation_prove else omit }}"
   register: operation_wait_ready
   failed_when: operation_wait_ready is failed and not operation_wait_ready.hung | default([])
 
-- name: End hung members
-  ansible.builtin.include_tasks: end_hung_members.yml
-  vars:
-    operation_hung: "{{ operation_wait_ready.hung }}"
-  when: operation_wait_ready.hung | default([]) | length > 0
-
-- name: Wait again
-  ansible.builtin.include_tasks: wait_ready.yml
+- name: End hung members and wait again
+  ansible.builtin.include_tasks: wait_again.yml
   when: operation_wait_ready.hung | default([]) | length > 0

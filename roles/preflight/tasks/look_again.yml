@@ -1,11 +1,10 @@
 ---
-# A play for the members alone: whether new ones may start depends on what lies on the data nodes' disks. And a host may have changed between the
-# look at it and that at the cluster, because a module of a dead run was at work on it.
+# A play for the members alone also depends on the data nodes' disks. And a module of an interrupted run may have changed a host since its first check.
 - name: Check the host again
   horaedb.cluster.host_check:
     host: "{{ item }}"
   delegate_to: "{{ item }}"
-  loop: "{{ __preflight_look_again | default(preflight_result.unseen) }}"
+  loop: "{{ ansible_play_hosts if preflight_result.start_over else preflight_result.unseen }}"
   register: __preflight_others
   run_once: true
   any_errors_fatal: true
@@ -13,5 +12,5 @@
 - name: Validate the cluster again
   ansible.builtin.include_tasks: validate_cluster.yml
   vars:
-    __preflight_seen_again: "{{ dict(__preflight_others.results | map(attribute='item') | zip(__preflight_others.results | map(attribute='state'))) }}"
+    __preflight_tested: {hosts: "{{ __preflight_others.results | items2dict('item', 'state') }}"}
   run_once: true

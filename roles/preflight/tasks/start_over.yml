@@ -27,6 +27,4 @@
 
 - name: Look at the hosts again
   ansible.builtin.include_tasks: look_again.yml
-  vars:
-    __preflight_look_again: "{{ ansible_play_hosts }}"
   run_once: true

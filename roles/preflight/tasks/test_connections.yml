@@ -14,6 +14,6 @@
     state: connected
     topology: "{{ preflight_result.topology_json }}"
     host: "{{ inventory_hostname }}"
-    held: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['__preflight_listening', 'held']))) }}"
+    held: "{{ lookup('horaedb.cluster.run', 'by_host', '__preflight_listening', 'held') }}"
   register: __preflight_connected
   any_errors_fatal: true

@@ -1,5 +1,5 @@
 ---
-# On the controller alone, before any host is connected to: whoever has a mistake in the inventory reads of that, and not of hosts.
+# On the controller, before any connection.
 - name: Validate the inventory
   horaedb.cluster.topology_check:
     live: false
@@ -8,19 +8,19 @@
   run_once: true
   any_errors_fatal: true
 
-# Nothing is touched before everything has been judged, so every host has to answer first.
+# Every host has to answer before any host is changed.
 - name: Check every host
   horaedb.cluster.host_check:
     packages: "{{ not preflight_only_stops }}"
   register: preflight_host
   any_errors_fatal: true
 
-# What is wrong here needs no lock.
+# These findings need no lock.
 - name: Validate the inventory against its hosts
   horaedb.cluster.topology_check:
     live: false
     deploy: true
-    states: "{{ __preflight_states }}"
+    states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') }}"
     repair: "{{ preflight_repair }}"
   register: preflight_result
   run_once: true
@@ -30,19 +30,7 @@
 - name: Acquire the operation lock and validate the cluster
   ansible.builtin.import_tasks: validate_cluster.yml
 
-- name: End hung members and validate again
-  ansible.builtin.include_tasks: end_hung_members.yml
-  loop: "{{ [1, 2, 3] if preflight_result.hung else [] }}"
-  loop_control:
-    loop_var: __preflight_round
-  run_once: true
-
-- name: Start over after a first deployment that failed
-  ansible.builtin.include_tasks: start_over.yml
-  when: preflight_result.start_over | length > 0 and not preflight_only_stops and not ansible_check_mode
-  run_once: true
-
-- name: Check the remaining hosts
-  ansible.builtin.include_tasks: look_again.yml
-  when: preflight_result.unseen | length > 0
+- name: Resolve open points and validate again
+  ansible.builtin.include_tasks: validate_again.yml
+  when: "[preflight_result.hung, preflight_result.start_over, preflight_result.unseen] is any"
   run_once: true

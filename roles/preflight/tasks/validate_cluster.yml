@@ -1,21 +1,19 @@
 ---
+# __preflight_tested has the results of further checks: `hosts`, `storage` or `connections`.
 - name: Acquire the operation lock
-  ansible.builtin.include_role:
-    name: horaedb.cluster.operation
-    tasks_from: acquire_lock
-  # The connection test has just begun with it, and a blocked cluster is slow to read.
-  when: preflight_take_lock and __preflight_connections_tested | length == 0
-  # As what is in it is: of each host that comes here Ansible would make a process of its own.
+  ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: acquire_lock}
+  # The lock was acquired just before the connection test, and a blocked cluster is slow to read.
+  when: preflight_take_lock and __preflight_tested.connections is not defined
   run_once: true
 
 - name: Validate the cluster
   horaedb.cluster.topology_check:
     deploy: true
     acquired_lock: "{{ operation_acquired_lock if preflight_take_lock else omit }}"
-    states: "{{ __preflight_states | combine(__preflight_seen_again) }}"
-    seen_again: "{{ __preflight_seen_again | list }}"
-    storage: "{{ __preflight_storage_seen }}"
-    connections: "{{ __preflight_connections_tested }}"
+    states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') | combine(__preflight_tested.hosts | default({})) }}"
+    seen_again: "{{ __preflight_tested.hosts | default({}) | list }}"
+    storage: "{{ __preflight_tested.storage | default({}) }}"
+    connections: "{{ __preflight_tested.connections | default({}) }}"
     downtimes: "{{ preflight_downtimes }}"
     repair: "{{ preflight_repair }}"
     restore: "{{ preflight_restore }}"

@@ -5,7 +5,6 @@
 - name: Refuse blocked connections
   ansible.builtin.include_tasks: validate_cluster.yml
   vars:
-    __preflight_connections_tested: "{{ __preflight_connections }}"
-  when: __preflight_connections.values() | map(attribute='unreached') | flatten | length > 0
-    or __preflight_connections.values() | map(attribute='taken') | flatten | length > 0
+    __preflight_tested: {connections: "{{ lookup('horaedb.cluster.run', 'connections') }}"}
+  when: __preflight_tested.connections.values() | rejectattr('unreached') | rejectattr('taken') | length < __preflight_tested.connections | length
   run_once: true

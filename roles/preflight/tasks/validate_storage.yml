@@ -1,5 +1,4 @@
 ---
-# Apart from validate.yml, so that site.yml can have it in a play of its own: where everything is on the nodes' own disks it matches no host.
 - name: Test remote storage from every data node
   horaedb.cluster.storage_check:
     refuse: false
@@ -10,8 +9,8 @@
 - name: Validate the storage
   ansible.builtin.include_tasks: validate_cluster.yml
   vars:
-    __preflight_storage_seen: "{{ __preflight_tried }}"
-  when: __preflight_tried | length > 0
+    __preflight_tested: {storage: "{{ lookup('horaedb.cluster.run', 'by_host', '__preflight_storage', 'storage') }}"}
+  when: __preflight_tested.storage | length > 0
   run_once: true
 
 - name: Write the owner mark into the storage
@@ -19,5 +18,5 @@
     claim: "{{ preflight_result.claim }}"
   when:
     - preflight_result.claim | default({}, true) | length > 0
-    - inventory_hostname == __preflight_tried | first
+    - inventory_hostname == preflight_result.remote | select('in', ansible_play_hosts) | first
   any_errors_fatal: true

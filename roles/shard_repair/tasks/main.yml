@@ -1,5 +1,5 @@
 ---
-# What restarts data nodes that still hold forgotten shards is a play of its own: playbooks/steps/repair_shards.yml.
+# Doesn't restart data nodes that still serve forgotten shards. repair_shards.yml does.
 - name: Plan the repair
   ansible.builtin.import_tasks: plan.yml
 

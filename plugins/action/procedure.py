@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""Collect the context of a procedure from this run, and run the procedure on its host (plugins/module_utils/procedures)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+from ansible_collections.horaedb.cluster.plugins.action.operation import continue_operation
+from ansible_collections.horaedb.cluster.plugins.action.show import FOR_PEOPLE
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables, defaults
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.run_state import RunState
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run
+
+ROLES = ("horaemeta", "horaedb", "meta_proxy")
+LIMITS = ("ready_timeout", "stop_timeout", "keep_generations")
+# The fields of a daemon's result that are still true after a procedure that didn't start it.
+DAEMON_STATE = ("generation", "stale", "before", "after")
+
+
+class ActionModule(ActionBase):
+    _supports_check_mode = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        end_with_the_run()
+        variables = task_vars or {}
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        state = RunState(variables, self._templar.template)
+        options = {"host": variables["inventory_hostname"], **self._task.args}
+        options.update(
+            topology=options.get("topology") or state.topology(),
+            operation=plain(state.preflight.get("operation")),
+            now=state.now(),
+            context=self._context(state, options["host"], variables),
+        )
+        module, lock_module = (partial(self._execute_module, "horaedb.cluster." + name, task_vars=variables) for name in ("procedure", "operation"))
+        result.update(continue_operation(module, lock_module, options))
+        if result.get("messages") and constants.DEFAULT_STDOUT_CALLBACK in FOR_PEOPLE:
+            Display().display("\n".join(result["messages"]))
+        # The roles register this result in place of their daemon's, from which the journal takes the versions.
+        daemons = result.pop("daemons", options["context"]["daemons"])
+        if options["name"].endswith("member") or options["name"] == "take_member_out":
+            return {**daemons["horaemeta"], **result}
+        return {**daemons["horaedb"], "meta_proxy": daemons["meta_proxy"], **result}
+
+    def _context(self, state: RunState, host: str, variables: Mapping[str, Any]) -> dict[str, Any]:
+        reader = Variables(self._task, variables, self._loader)
+
+        def numbers(role: str, names: tuple[str, ...]) -> dict[str, int]:
+            options = {name: value for name, value in defaults(role).items() if name.removeprefix(role + "_") in names}
+            return {name.removeprefix(role + "_"): int(float(value)) for name, value in reader.of(host, options).items()}
+
+        operation = numbers("operation", ("timeout", "lock_ttl"))
+        results = role_results.daemon_results(variables["hostvars"], [host])[host]
+        return {
+            "limits": {role: numbers(role, LIMITS) for role in ROLES},
+            "daemons": {role: {name: value for name, value in results[role].items() if name in DAEMON_STATE} for role in ROLES},
+            "wait_timeout": None if operation["timeout"] == defaults("operation")["operation_timeout"] else operation["timeout"],
+            "lock_ttl": operation["lock_ttl"],
+            "had_quorum": state.preflight.get("lives", True),
+            "was_down": host in state.preflight.get("down", ()),
+            "away": [*state.preflight.get("away", ()), *state.value("operation_away", ())],
+            "play_hosts": state.hosts,
+        }

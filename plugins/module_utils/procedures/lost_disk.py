@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""Checks before the data of a data node is replaced by a copy, or given up. They change nothing."""
+
+from __future__ import annotations
+
+import os
+import re
+from typing import Any, Mapping, NoReturn
+
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import settled
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.summary import summary
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, work_lock
+from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
+
+# Seconds to wait for a leader.
+SETTLE = 12
+
+
+def check_restore(context: Context, archive: str) -> None:
+    """Refuse to restore `archive` unless the node needs it and it is a complete copy of this node."""
+    host, name = context.host, os.path.basename(archive)
+    _refuse_a_running_node(context)
+    if not archive.startswith("/"):
+        _refuse("no_copy", "Set the path of the copy on %s: -e horaedb_data_restore_from=/mnt/backups/NAME.tar.zst" % host)
+    # No match if the file was renamed.
+    origin = re.match(r"%s-(.+)-\d{8}T\d+Z" % re.escape(context.topology.cluster), name)
+    if origin and origin[1] != host:
+        _refuse("other_node", "%s is a copy of %s, not of %s. Choose a copy of %s" % (name, origin[1], host, host))
+    with work_lock.alone(create=False):
+        data_copy.refuse_mounts(context.data_dirs)
+        data_copy.verify(archive, context.data_dirs)
+
+
+def check_loss(context: Context, host_state: Mapping[str, Any], confirmation: str) -> None:
+    """Refuse to delete the node's tables unless its disk is empty and the operator has confirmed the loss. host_state: the result of host_check."""
+    host = context.host
+    _refuse_a_running_node(context)
+    if not context.node.store_dir and not context.node.wal_dir:
+        _refuse("remote", "The data of %s is in remote storage, so its disk had no tables. Run horaedb.cluster.site" % host)
+    if _has_data(context, host_state):
+        _refuse("has_data", "The disk of %s has data of its shards, so its tables aren't lost. Start HoraeDB there and run horaedb.cluster.site" % host)
+    tables = NodeTables(context.topology, host, REQUEST_TIMEOUT).names()
+    if confirmation != host:
+        _refuse(
+            "unconfirmed",
+            "%d tables existed only on %s and would be deleted: %s. If you have a copy, run horaedb.cluster.restore_data instead. To delete them, add "
+            "-e horaedb_lost_disk=%s" % (len(tables), host, ", ".join(tables) or "none", host),
+        )
+
+
+def _refuse_a_running_node(context: Context) -> None:
+    host, state = context.host, settled(context.topology, REQUEST_TIMEOUT, SETTLE)
+    if state.cluster and host in state.cluster.downtimes and any(node.reachable for node in state.nodes if node.host == host):
+        _refuse(
+            "in_downtime",
+            "HoraeDB is running on %s, but its downtime hasn't ended, because an earlier run was interrupted. The current data is newer than any copy, so run "
+            "horaedb.cluster.downtime -e horaedb_downtime=end --limit %s. But if its disk was empty when HoraeDB started, for example after a reboot, stop "
+            "HoraeDB and run the same command again: systemctl stop horaedb" % (host, host),
+        )
+    if summary(context.topology, state)["nodes"][host]["healthy"]:
+        remedy = "If it has lost its disk, stop it and run the same command again: systemctl stop horaedb"
+        _refuse("serves", "%s serves its shards, so there is nothing to restore. %s" % (host, remedy))
+
+
+def _has_data(context: Context, host_state: Mapping[str, Any]) -> bool:
+    node = context.node
+    if node.wal != "Local":  # the files of other types don't show their shard
+        return bool(host_state["node_holds"])
+    try:
+        shards = disk_shards.on_disk(node.wal_dir)
+    except disk_shards.DiskEmpty:
+        return False
+    # The write-ahead log can't open a table if the object store had a disk of its own and that disk is empty.
+    store_is_lost = node.store_dir not in ("", node.wal_dir) and not host_state["places"].get(node.store_dir, ("", False))[1]
+    return bool(shards) and not store_is_lost
+
+
+def _refuse(kind: str, message: str) -> NoReturn:
+    raise ProcedureFailed(message + ". No host has been touched.", "lost_disk." + kind)

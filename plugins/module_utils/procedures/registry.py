@@ -1,0 +1,54 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""The procedures that the module `procedure` can run."""
+
+from __future__ import annotations
+
+from typing import Any, Callable, List
+
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import restart_data_node
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_member import restart_member
+
+
+def procedure(name: str) -> Callable[..., Any]:
+    # The host compiles each import in every execution, so a rolling restart doesn't load the other procedures.
+    restarts: List[Callable[..., Any]] = [restart_data_node, restart_member]
+    for function in restarts if name in ("restart_data_node", "restart_member") else _other_procedures():
+        if function.__name__ == name:
+            return function
+    raise ValueError("there is no procedure %s" % name)
+
+
+def _other_procedures() -> List[Callable[..., Any]]:
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.accounts import create_account
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.downtime import (
+        return_data_node,
+        return_member,
+        take_data_node_out,
+        take_member_out,
+    )
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.join_member import join_member
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.lost_disk import check_loss, check_restore
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.move_data import (
+        copy_the_rest,
+        copy_while_running,
+        move_data_node,
+        move_member,
+    )
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.reconcile_tables import reconcile_tables
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.remove_data import remove_data
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.repair_shards import (
+        plan_repair,
+        restart_for_repair,
+        restore_shards,
+    )
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.write_archive import write_archive
+
+    return [
+        *(take_data_node_out, take_member_out, return_member, return_data_node),
+        *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member),
+        *(plan_repair, restart_for_repair, restore_shards),
+        *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data),
+    ]

@@ -1,0 +1,50 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""Plan a repair with the shards that were found on the data nodes' disks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Callable, List, Mapping, NamedTuple, Optional, Sequence
+
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan, given
+
+
+class Planned(NamedTuple):
+    """proposal: None if the data node of every forgotten shard is known. misplaced: contradictions between the operator's file and the disks."""
+
+    cluster: Observation
+    plan: Plan
+    proposal: Optional[disk_shards.Proposal]
+    misplaced: Sequence[str]
+
+
+def plan(repair: Repair, disks: Mapping[str, Sequence[int]], accept_proposal: bool, warn: Callable[[str], None]) -> Planned:
+    """Plan the repair. With accept_proposal, a proposal without doubt becomes a part of the plan and of `repair`."""
+    cluster, planned = repair.plan()
+    proposal = None
+    if planned.unplaced:
+        try:
+            tables = disk_shards.tables(repair.topology, cluster, planned.unplaced, repair.request_timeout)
+        except CallFailed as error:
+            warn("the tables of the shards can't be read: %s" % error)
+            tables = {}
+        proposal = disk_shards.propose(repair.topology, cluster, planned.unplaced, disks, tables)
+        if proposal.sure and accept_proposal:
+            repair.given = {**(repair.given or {}), **given(repair.topology, proposal.shards)}
+            cluster, planned = repair.plan()
+    misplaced = disk_shards.misplaced({shard: host for shard, host in planned.lost.items() if shard in (repair.given or {})}, disks)
+    return Planned(cluster, replace(planned, refusals=(*planned.refusals, *misplaced)), proposal, misplaced)
+
+
+def describe(topology: Topology, planned: Plan, proposal: Optional[disk_shards.Proposal]) -> List[str]:
+    if proposal is None:
+        return planned.lines(topology)
+    return [*planned.lines(topology), "proposal (%s):" % ("sure" if proposal.sure else "in doubt"), *("  " + reason for reason in proposal.why)]

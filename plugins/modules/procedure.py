@@ -1,0 +1,115 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: procedure
+short_description: Runs a procedure of the collection's roles on one host
+version_added: 0.6.0
+description:
+  - Runs one function of C(plugins/module_utils/procedures), such as the restart of a data node. Every procedure can be repeated after an interruption.
+  - This module is internal and may change in any release. Use the roles and playbooks, which run preflight and stage the daemons first.
+  - The action plugin sets all options except O(name) and O(options) from the results of the role preflight and of the daemons' roles.
+author:
+  - the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment:
+  - horaedb.cluster.clock
+options:
+  name: {description: Name of the function., type: str, required: true}
+  options: {description: Arguments of the function., type: dict, default: {}}
+  host: {description: The inventory host on which the module runs., type: str, required: true}
+  topology: {description: The result C(topology) of M(horaedb.cluster.topology_check)., type: dict, required: true}
+  operation: {description: The operation that holds the lock., type: dict}
+  context: {description: Further fields of the class C(Context)., type: dict, default: {}}
+  progress: {description: The completed steps of an unfinished procedure., type: dict, default: {}}
+attributes:
+  check_mode: {description: Runs the checks and changes nothing., support: full}
+  diff_mode: {description: The task that stages a daemon shows the changed files., support: none}
+  idempotent: {description: A forced restart is repeated each time., support: partial}
+  platform: {description: The hosts run Linux., platforms: linux, support: full}
+seealso:
+  - module: horaedb.cluster.daemon
+"""
+
+EXAMPLES = r"""
+- name: Restart the member
+  horaedb.cluster.procedure:
+    name: restart_member
+    options: {force: true}
+"""
+
+RETURN = r"""
+unfinished:
+  description: The options with which to resume the procedure, after the members in RV(hung) were ended or else the only member was restarted.
+  returned: if the procedure waits for a task on a member's host
+  type: dict
+hung: {description: Hosts of hung members., returned: with RV(unfinished), type: list, elements: str}
+messages: {description: Information for the operator., returned: always, type: list, elements: str}
+kind: {description: The kind of failure., returned: failure, type: str}
+"""
+
+from typing import Any, Dict, Mapping
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.options import CLOCK
+from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure, result_of, wrong_option
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import registry
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import MemberRestartNeeded
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import TargetHost
+
+
+def run(context: Context, name: str, options: Mapping[str, Any]) -> Dict[str, Any]:
+    try:
+        return registry.procedure(name)(context, **options) or {}
+    except Failure as failure:
+        hung = failure.fields().get("hung", [])
+        if isinstance(failure, MemberRestartNeeded) or (hung and not context.check_mode):
+            return {"hung": hung, "unfinished": {"name": name, "options": options, "progress": context.progress}}
+        return dict(result_of(failure), failed=True)
+    except ValueError as error:
+        return dict(wrong_option(error), failed=True)
+    except OSError as error:
+        return {"failed": True, "msg": "%s: %s. Correct this and run the same command again." % (error.filename or context.host, error.strerror)}
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec=dict(
+            CLOCK,
+            name={"type": "str", "required": True},
+            options={"type": "dict", "default": {}},
+            host={"type": "str", "required": True},
+            topology={"type": "dict", "required": True},
+            operation={"type": "dict"},
+            context={"type": "dict", "default": {}},
+            progress={"type": "dict", "default": {}},
+        ),
+        supports_check_mode=True,
+    )
+    params = module.params
+    context = Context(
+        Topology.from_dict(params["topology"]),
+        params["host"],
+        TargetHost(module),
+        module.check_mode,
+        journal.Operation.from_dict(params["operation"]) if params["operation"] else None,
+        journal.clock(params["now"]),
+        progress=params["progress"],
+        **params["context"],
+    )
+    result = run(context, params["name"], params["options"])
+    for warning in context.warnings:
+        module.warn(warning)
+    finish = module.fail_json if result.pop("failed", False) else module.exit_json
+    finish(changed=context.changed, daemons=context.daemons, messages=context.messages, **result)
+
+
+if __name__ == "__main__":
+    main()

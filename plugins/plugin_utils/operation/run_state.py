@@ -1,0 +1,153 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""Values that follow from the results of earlier tasks in this run. Roles read them with the lookup horaedb.cluster.run."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Callable, Mapping
+from datetime import datetime, timezone
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
+
+
+class RunState:
+    """The run as one task sees it. Methods that select hosts return the arguments for add_host, in the order of the work."""
+
+    def __init__(self, variables: Mapping[str, Any], template: Callable[[Any], Any]) -> None:
+        self._variables, self._template = variables, template
+        self._hostvars, self._groups = variables["hostvars"], variables["groups"]
+        self.preflight: Mapping[str, Any] = self.value("preflight_result", {})
+        # Unlike the groups, this list doesn't contain the hosts that --limit excludes.
+        self.hosts: list[str] = list(variables["ansible_play_hosts_all"])
+
+    def value(self, name: str, default: Any) -> Any:
+        return self._template(self._variables[name]) if name in self._variables else default
+
+    def topology(self) -> str:
+        """The topology as JSON, with the changes of names and ports that this run has completed."""
+        return role_results.checked_topology(self.preflight, self._groups)
+
+    def member(self) -> dict[str, Any]:
+        """This host's entry in the topology."""
+        return next(member for member in json.loads(self.topology())["members"] if member["host"] == self._variables["inventory_hostname"])
+
+    def node(self) -> dict[str, Any]:
+        return next(node for node in json.loads(self.topology())["nodes"] if node["host"] == self._variables["inventory_hostname"])
+
+    def data_dirs(self) -> list[str]:
+        node = self.node()
+        return list(dict.fromkeys(filter(None, (node["data_dir"], node["store_dir"], node["wal_dir"]))))
+
+    def has_proxies(self) -> bool:
+        topology = json.loads(self.topology())
+        return topology["meta_endpoint"] == "proxy" and len(topology["members"]) > 1
+
+    def archive(self) -> str:
+        """The path of this data node's backup, without a suffix. All archives of a run have the same time."""
+        time = re.sub("[-:]", "", (self.preflight["operation"] or {}).get("since", ""))
+        return "%s/%s-%s-%s" % (self.value("horaedb_data_backup_dir", ""), self.preflight["topology"]["cluster"], self._variables["inventory_hostname"], time)
+
+    def now(self) -> str:
+        """The controller's time. The journal uses it, because the clocks of the hosts may differ."""
+        return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+    def by_host(self, variable: str, field: str = "") -> dict[str, Any]:
+        """A registered result, or one of its fields, for each host of the play that has it."""
+        results = {host: role_results.result(self._hostvars, host, variable) for host in self._variables["ansible_play_hosts"]}
+        return {host: plain(result[field] if field else result) for host, result in results.items() if result and (not field or field in result)}
+
+    def connections(self) -> dict[str, Any]:
+        """Both results of the connection test, by host."""
+        listening = self.by_host("__preflight_listening")
+        return {host: {**listening[host], **result} for host, result in self.by_host("__preflight_connected").items()}
+
+    def daemons(self, moment: str) -> dict[str, Any]:
+        """The versions and generations `before` or `after` this run, for the journal."""
+        return role_results.daemons_in_use(self._groups["all"], self._hostvars)[moment]
+
+    def is_unchanged(self) -> bool:
+        """True if this run has changed nothing on a running cluster."""
+        has_work = any(re.match("hora.*_to_(restart|take_out|move|replace|close_ports|plan_repair)", group) for group in self._groups)
+        daemons = role_results.daemons_in_use(self._groups["all"], self._hostvars)
+        return bool(self.preflight.get("lives")) and not has_work and daemons["before"] == daemons["after"]
+
+    def restarted_nodes(self) -> list[str]:
+        return [host for work in ("restart", "take_out", "move") for host in self._groups.get("horaedb_to_" + work, ()) if host in self.hosts]
+
+    def stale_hosts(self, daemon: str) -> list[str]:
+        """The hosts on which a daemon needs a restart: stopped daemons first, the leader last."""
+        results = ["horaemeta_result"] if daemon == "horaemeta" else ["horaedb_result", "meta_proxy_result", "horaedb_former_owner"]
+        return role_results.roll_order(self._groups.get(daemon, []), self._hostvars, results, self.value("operation_restart_all", False))
+
+    def restarts(self) -> list[dict[str, str]]:
+        """Select the daemons to restart, and the members that close their former client port afterwards."""
+        topology = json.loads(self.topology())
+        # Data nodes outside of this run still use the former port. For an external load balancer, the operator has to confirm the switch.
+        is_switched = topology["meta_endpoint"] in ("proxy", "direct") or boolean(self.value("horaedb_cluster_close_former_ports", False))
+        can_close = is_switched and not self._variables["ansible_check_mode"] and all(node["host"] in self.hosts for node in topology["nodes"])
+        closing = [member["host"] for member in topology["members"] if can_close and member["former_client_port"]]
+        return _selection(
+            horaemeta_to_restart=self.stale_hosts("horaemeta"),
+            horaedb_to_restart=self.stale_hosts("horaedb"),
+            horaemeta_to_close_ports=self._in_order("horaemeta", closing),
+        )
+
+    def moves(self) -> list[dict[str, str]]:
+        """Select the daemons to move, and the data nodes that an interrupted move may have left stopped."""
+        members, nodes = ([move["host"] for move in self.preflight["moving"] if move["daemon"] == daemon] for daemon in ("horaemeta", "horaedb"))
+        return _selection(horaemeta_to_move=self._in_order("horaemeta", members), horaedb_to_move=self._in_order("horaedb", [*nodes, *self.preflight["down"]]))
+
+    def move_of(self, daemon: str) -> dict[str, Any]:
+        """The move of a daemon on this host; empty if it stays."""
+        moves = (move for move in self.preflight["moving"] if (move["daemon"], move["host"]) == (daemon, self._variables["inventory_hostname"]))
+        return dict(plain(next(moves, {})))
+
+    def pending_changes(self) -> list[str]:
+        """The changes that a restart would apply on this host, from the roles' results in check mode."""
+        changes = []
+        for daemon in ("HoraeMeta", "HoraeDB"):
+            result = self.value(daemon.lower() + "_result", {})
+            is_new = result.get("generation") != result.get("current")
+            differs = is_new or result.get("stale") or result.get("damaged") or result.get("generation") != result.get("running")
+            if is_new if boolean(self.value("operation_may_be_down", False)) else differs:
+                changes += result.get("steps") or ["generation %s of %s" % (result["generation"], daemon)]
+        return changes
+
+    def excluded_running_hosts(self) -> list[str]:
+        """The hosts outside of this run on which at least one daemon is running."""
+        topology = self.preflight["topology"]
+        members = {member["host"] for member in topology["members"]} - set(self.preflight["down"])
+        nodes = {node["host"] for node in topology["nodes"]} - set(self.preflight["silent_nodes"])
+        return sorted((members | nodes) - set(self.hosts))
+
+    def metadata_age(self) -> float | None:
+        """Seconds since HoraeMeta's metadata was restored; 0 after an interrupted restore, whose time is unknown; None without a restore."""
+        if self.value("preflight_restore", False):
+            return (datetime.now(timezone.utc) - datetime.fromisoformat(self.preflight["operation"]["since"])).total_seconds()
+        results = (role_results.result(self._hostvars, host, "horaemeta_renumbered") for host in self._groups["horaemeta"])
+        return 0 if any(result.get("unfinished") for result in results) else None
+
+    def newest_snapshot(self) -> dict[str, Any]:
+        """The snapshot of this run with the highest revision, because a member that is cut off has an older one. `dest` has no suffix."""
+        host, result = max(self.by_host("horaemeta_snapshot").items(), key=lambda item: item[1]["revision"])
+        name = "%s-%s" % (self.preflight["topology"]["cluster"], os.path.basename(result["snapshot"]).removesuffix(".snapshot"))
+        # An absolute path, because `fetch` and `copy` resolve relative paths differently.
+        dest = os.path.join(os.environ.get("PWD", ""), os.path.expanduser(self.value("horaedb_cluster_backup_dir", "")), name)
+        details = {key: self.preflight[key] for key in ("topology", "configurations")}
+        details["snapshot"] = {key: result[key] for key in ("size", "revision", "keys")}
+        return {"host": host, "src": result["snapshot"], "dest": dest, "details": details}
+
+    def _in_order(self, daemon: str, hosts: list[str]) -> list[str]:
+        return role_results.roll_order([host for host in self._groups.get(daemon, []) if host in hosts], self._hostvars, [], True)
+
+
+def _selection(**groups: list[str]) -> list[dict[str, str]]:
+    return [{"host": host, "group": group} for group, hosts in groups.items() for host in hosts]

@@ -1,0 +1,21 @@
+---
+# The host may have been reinstalled, or the data moved.
+- name: Stage the proxy
+  ansible.builtin.import_role: {name: horaedb.cluster.meta_proxy, tasks_from: stage}
+
+- name: Stage HoraeDB
+  ansible.builtin.import_tasks: stage.yml
+
+# plugins/module_utils/procedures/downtime.py
+- name: Return the data node to service
+  horaedb.cluster.procedure:
+    name: return_data_node
+    options:
+      data_changed: "{{ maintenance_data | default('') in ['restore', 'forget'] or horaedb_downtime | default('') == 'end' }}"
+      renamed: "{{ inventory_hostname in groups['horaedb_to_move'] | default([]) }}"
+      forget_tables: "{{ inventory_hostname in horaedb_forget_tables | default('') | split(',') }}"
+  register: horaedb_result
+
+- name: Continue on the members' hosts
+  ansible.builtin.include_tasks: resume.yml
+  when: horaedb_result.unfinished is defined

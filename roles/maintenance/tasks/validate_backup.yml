@@ -1,0 +1,21 @@
+---
+- name: Read the data directories
+  horaedb.cluster.topology_check:
+    live: false
+  register: __maintenance_checked
+  run_once: true
+
+- name: Refuse remote storage
+  ansible.builtin.fail:
+    msg: >-
+      The data of {{ inventory_hostname }} is in remote storage, so a copy of its disk would contain no rows. Back up the remote storage itself, and HoraeMeta's
+      metadata with horaedb.cluster.backup. No host has been touched.
+  when: inventory_hostname in __maintenance_checked.topology.nodes | rejectattr('store_dir') | rejectattr('wal_dir') | map(attribute='host')
+
+- name: Check that a backup directory was given
+  ansible.builtin.fail:
+    msg: >-
+      Set the directory for the copies, on another disk or a network share that is mounted on the data nodes: -e horaedb_data_backup_dir=/mnt/backups.
+      No host has been touched.
+  when: not horaedb_data_backup_dir | default('') is match('/')
+  run_once: true

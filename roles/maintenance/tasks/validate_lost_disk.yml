@@ -1,0 +1,26 @@
+---
+- name: Check that one data node was given
+  ansible.builtin.fail:
+    msg: "Name the data node that has lost its disk: --limit HOST, one of {{ groups['horaedb'] | join(', ') }}. No host has been touched."
+  when: ansible_play_hosts_all | length != 1
+  run_once: true
+
+- name: Check this host
+  horaedb.cluster.host_check:
+  register: __maintenance_host
+
+# A data node whose port was changed is queried at its current port.
+- name: Validate the inventory
+  horaedb.cluster.topology_check:
+    live: false
+    states: "{{ {inventory_hostname: __maintenance_host.state} }}"
+  register: __maintenance_checked
+
+# plugins/module_utils/procedures/lost_disk.py
+- name: Check the lost data
+  horaedb.cluster.procedure:
+    name: "{{ 'check_restore' if maintenance_data == 'restore' else 'check_loss' }}"
+    topology: "{{ __maintenance_checked.topology_json }}"
+    options: >-
+      {{ dict(archive=horaedb_data_restore_from | default('')) if maintenance_data == 'restore'
+         else dict(host_state=__maintenance_host.state, confirmation=horaedb_lost_disk | default('')) }}
