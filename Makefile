@@ -1,16 +1,19 @@
 # Every target is one command that also works without make.
 LAB = python3 -m lab
 
-.PHONY: help demo test lint unit browser sanity build contract hosts molecule bench docs schema-docs clean
+.PHONY: help demo test test-all lint unit browser sanity build contract hosts molecule bench docs schema-docs clean
 
 help: ## show this
 	@sed -n 's/^\([a-z-]*\)[a-z -]*: ## /\1\t/p' $(MAKEFILE_LIST)
 
-demo: ## six hosts out of containers, a whole cluster on them, and a query to paste
+demo: ## deploy a cluster on six container hosts and print a query
 	$(LAB) demo
 
-test: ## everything: lint, unit, sanity, build, contract, hosts, and Molecule on real hosts
-	$(LAB) test
+test: ## lint, unit tests, and a deployment on container hosts
+	$(LAB) test --suite quick
+
+test-all: ## the other stages: sanity, build, contract, hosts, and the other Molecule scenarios
+	$(LAB) test --suite rest
 
 lint unit browser sanity build contract hosts: ## run one stage of the tests: lint, unit, browser, sanity, build, contract or hosts
 	$(LAB) test $@
@@ -18,14 +21,14 @@ lint unit browser sanity build contract hosts: ## run one stage of the tests: li
 molecule: ## all Molecule scenarios, or one: make molecule SCENARIO=standalone
 	$(LAB) test $(if $(SCENARIO),--scenario $(SCENARIO),molecule)
 
-bench: ## what a deployment costs beside other tools, into docs/performance.md
+bench: ## compare deployment times with other tools, and update docs/performance.md
 	$(LAB) tool python -m bench
 
 docs: ## the reference of modules and roles, into build/docs
 	$(LAB) docs
 
-schema-docs: ## docs/configuration.md out of the schemas, and the roles' README.md out of their options
+schema-docs: ## generate docs/configuration.md, docs/inputs.md and the roles' README.md
 	$(LAB) tool python docs/generate.py
 
-clean: ## take away all that the other targets made
+clean: ## remove everything that the other targets created
 	$(LAB) clean

@@ -77,7 +77,7 @@ def _demo(_options: argparse.Namespace) -> None:
 
 def _test(options: argparse.Namespace) -> int:
     wanted = [*options.stage, *(f"{stages.MOLECULE_PREFIX}{name}" for name in options.scenario)]
-    return testing.run(wanted, options.keep_going, options.minutes)
+    return testing.run(wanted, options.keep_going, options.minutes, options.suite)
 
 
 def _docs(_options: argparse.Namespace) -> None:
@@ -107,7 +107,8 @@ def _parser() -> argparse.ArgumentParser:
     commands.add_parser("demo", help="six hosts with a whole cluster on them, and a query to paste").set_defaults(run=_demo)
 
     command = commands.add_parser("test", help="run all tests, or some stages of them")
-    command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; all if not said")
+    command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; default: all")
+    command.add_argument("--suite", choices=stages.SUITES, help="if no stage is named: the stages of `make test` (quick) or `make test-all` (rest)")
     command.add_argument("--scenario", action="append", default=[], metavar="NAME", help="one Molecule scenario; repeat it")
     command.add_argument("--keep-going", action="store_true", help="go on with the next stage after a failure")
     command.add_argument("--minutes", type=int, help="how long it may take, for more than the usual: HORAE_KILLS=all, HORAE_FAULTS=all")

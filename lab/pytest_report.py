@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import os
 import time
+from pathlib import Path
 
 import pytest
 
-from lab.reports import FOLDER_VARIABLE, UNSTEADY
+from lab.reports import FAILED, FOLDER_VARIABLE, UNSTEADY
 
 # Number of characters kept from the start and from the relevant part of a failure message: assertions about a playbook's output have thousands of lines.
 HEAD, REST = 250, 650
@@ -30,9 +31,12 @@ class Unsteady:
 
     def __init__(self, folder: str) -> None:
         self._path = os.path.join(folder, UNSTEADY)
+        self._failed = Path(folder, FAILED)
         self._first: list[pytest.TestReport] = []
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if str(report.outcome) in ("failed", "rerun"):
+            self._failed.touch()
         if str(report.outcome) == "rerun":
             self._first.append(report)
             crash = getattr(report.longrepr, "reprcrash", None)

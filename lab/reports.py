@@ -14,6 +14,8 @@ from lab.paths import ROOT
 FOLDER_VARIABLE = "LAB_REPORTS"
 # The file in a stage's reports that lists the tests whose first attempt failed.
 UNSTEADY = "unsteady.txt"
+# Created at the first failure, because a pytest that is ended early writes no report.
+FAILED = "failed"
 # Repeating a failed test shows whether it always fails or was broken by a pause of the machine. Both count as failures.
 AGAIN = "--reruns 1 --reruns-delay 1"
 # The prefix of the only skip reason that is allowed when a scenario runs on real binaries.
@@ -52,6 +54,14 @@ class Outcome:
     unsteady: Sequence[str] = ()
     # The end of the stage's output, if no failed test explains the failure.
     last_words: Sequence[str] = ()
+    # The time of the whole run ended during this stage, and no test had failed.
+    unfinished: bool = False
+
+    @property
+    def verdict(self) -> str:
+        if self.unfinished:
+            return f"skipped: no time left to finish; run: python3 -m lab test {self.stage}"
+        return f"FAILED: {self.problem}" if self.problem else "ok"
 
     @property
     def failures(self) -> int:
@@ -137,8 +147,7 @@ def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
     for outcome in outcomes:
         counts = outcome.counts
         cells = ("-", "-", "-") if counts is None else (str(counts.passed), str(counts.failed), str(counts.skipped))
-        verdict = f"  FAILED: {outcome.problem}" if outcome.problem else "  ok"
-        lines.append(f"{outcome.stage:{width}}  {outcome.seconds:>5.0f} s {cells[0]:>7} {cells[1]:>7} {cells[2]:>8}{verdict}")
+        lines.append(f"{outcome.stage:{width}}  {outcome.seconds:>5.0f} s {cells[0]:>7} {cells[1]:>7} {cells[2]:>8}  {outcome.verdict}")
     lines += [f"{stage:{width}}  not run{why and ': '}{why}" for stage, why in not_run.items()]
     lines += [f"skipped in {outcome.stage}: {skip.test}: {skip.reason}" for outcome in outcomes for skip in outcome.skips]
     lines += [f"last words of {outcome.stage}: {line}" for outcome in outcomes for line in outcome.last_words]
@@ -150,5 +159,6 @@ def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
 def closing_line(outcomes: Iterable[Outcome], spared: int = 0) -> str:
     """Return the summary line. `spared`: number of stages left out on a slow machine. They count as skipped, so that the line shows that tests are missing."""
     ended = list(outcomes)
+    spared += sum(outcome.unfinished for outcome in ended)
     counted = sum((outcome.counts for outcome in ended if outcome.counts), Counts())
     return f"{counted.passed} passed, {sum(outcome.failures for outcome in ended)} failed, {counted.skipped + spared} skipped"

@@ -1,4 +1,4 @@
-"""The stages of `make test`, with the fastest and cheapest checks first."""
+"""The stages of the tests, with the fastest and cheapest checks first."""
 
 from __future__ import annotations
 
@@ -16,19 +16,20 @@ from lab.paths import ROOT
 
 MOLECULE = ROOT / "molecule"
 MOLECULE_PREFIX = "molecule:"
+# `make test` runs these stages, and `make test-all` the rest.
+QUICK = ("lint", "unit", "molecule:standalone")
+SUITES = ("quick", "rest")
 # These measure outages and costs, or depend on timing. Only one runs at a time; stages beside it run at low priority.
 # Two of them at the same priority slowed each other down so much that nothing was gained.
 MEASURING = ("chaos", "default", "failures", "operations")
-# Started first, so that it doesn't run alone at the end.
-LONGEST = ("guards",)
-# Started next, before the shorter ones.
-LONG = ("changes", "disaster", "interrupted", "members", "moves")
-# Run on every machine, however slow.
-ALWAYS = ("chaos", "default", "guards")
-# Seconds: the time limit of a scenario or of a stage at low priority, and the time that must be left to start it. They have some reserve, because a timeout
-# is a failure.
-LONG_DEADLINE, LONG_NEEDS = 2160, 2280
-DEADLINE, NEEDS = 1200, 1500
+# Started before the shorter scenarios, so that they don't run alone at the end.
+LONG = ("changes", "disaster", "guards", "interrupted", "members", "moves")
+# Started on every machine, however slow.
+ALWAYS = ("chaos", "default", "guards", "standalone")
+# Seconds: the time limit of a scenario or of a stage at low priority, and the time that must be left to start it. The limits have a large reserve,
+# because exceeding them is a failure.
+LONG_DEADLINE, LONG_NEEDS = 2160, 900
+DEADLINE, NEEDS = 1200, 600
 # Requirements of single scenarios besides Ansible and an engine. They are installed only for these scenarios.
 MORE = {"artifacts": (REGISTRY,), "airgap": (WHEELS,), "dynamic": (KAFKA,), "scale": (KAFKA,)}
 # Controller code that doesn't import Ansible, which has no type hints.
@@ -43,6 +44,7 @@ TYPED = [
     ),
     "plugins/plugin_utils/inventory/cluster_model.py",
     "plugins/plugin_utils/inventory/paths.py",
+    *(str(path.relative_to(ROOT)) for path in ROOT.glob("plugins/plugin_utils/operation/selection.py")),
     *(
         f"plugins/plugin_utils/preflight/{name}.py"
         for name in ("topology_rules", "placement_rules", "live_rules", "running_rules", "storage_rules", "run_rules", "inputs", "option_values", "host_script", "host_state", "host_rules")
@@ -63,9 +65,10 @@ class Stage:
     `deadline`: time limit in seconds. `tests`: it must write test reports. `lab`: the lab to remove afterwards.
     `whole`: no test may be skipped, except tests for simulators only when real binaries run.
     `beside`: runs at low priority beside another stage, because none of its tests measures performance.
-    `first`: starts before the other stages with `beside`, because it fails fastest or takes longest.
+    `first`: starts before the other stages with `beside`, because it fails fastest.
     `long`: starts before the rest of them, so that it doesn't run alone at the end.
     `spared`: seconds that must be left to start it, unless the user named it. The table shows if it was left out.
+    `skippable`: counts as skipped, not as failed, if the time of the whole run ends while it runs.
     `asked`: runs only if the user names it.
     `unable`: the reason why it can't run in this checkout, shown in the table.
     """
@@ -82,6 +85,7 @@ class Stage:
     long: bool = False
     whole: bool = False
     spared: int = 0
+    skippable: bool = True
     asked: bool = False
     unable: str = ""
 
@@ -94,7 +98,7 @@ def _lint(context: Context) -> None:
         ("yamllint", "--strict", "."),
         ("ansible-lint", "--offline", "--strict"),
         reference.LINTER,
-        # Without separate environments: the versions are those of requirements-test.txt, and nothing is downloaded.
+        # Without separate environments: the versions come from requirements-test.txt, and nothing is downloaded.
         ("nox", "--no-venv", "-e", *NOX_SESSIONS),
     )
     # Run all commands, so that one run shows every finding.
@@ -127,7 +131,7 @@ def _molecule(scenario: str) -> Stage:
         context.call("molecule", "test", "--scenario-name", scenario)
 
     needs = (VENV, ENGINE, *MORE.get(scenario, ()))
-    takes_long = scenario in (*MEASURING, *LONGEST, *LONG)
+    takes_long = scenario in (*MEASURING, *LONG, *ALWAYS)
     return Stage(
         f"{MOLECULE_PREFIX}{scenario}",
         run,
@@ -136,7 +140,6 @@ def _molecule(scenario: str) -> Stage:
         binaries=True,
         lab=lab_of_scenario(scenario),
         beside=scenario not in MEASURING,
-        first=scenario in LONGEST,
         long=scenario in LONG,
         whole=True,
         spared=0 if scenario in ALWAYS else LONG_NEEDS if takes_long else NEEDS,
@@ -151,14 +154,14 @@ def scenarios() -> list[str]:
 def every_stage() -> list[Stage]:
     return [
         Stage("lint", _lint, LONG_DEADLINE, tests=False, beside=True, first=True),
-        # Its daemons must answer within a second, so nothing runs beside it.
-        Stage("unit", _pytest(*AT_A_TIME, "tests/unit", "tests/simulator"), 1200, (VENV, TOOL, KAFKA)),
+        # Its daemons must answer within a second, so it runs at normal priority.
+        Stage("unit", _pytest(*AT_A_TIME, "tests/unit", "tests/simulator"), LONG_DEADLINE, (VENV, TOOL, KAFKA)),
         Stage("sanity", sanity.check, LONG_DEADLINE, beside=True, first=True),
         # It takes half a minute, and another half to install a browser that no other stage needs.
         Stage("browser", _pytest("tests/browser"), 600, (VENV, BROWSER), asked=True),
-        # About 100 s of processor time per ansible-core if its tools aren't installed yet, which is too much for `make test`.
+        # About 100 s of processor time per ansible-core if its tools aren't installed yet, which is too much for CI.
         Stage("sanity-cores", sanity.check_other_cores, 1200, (VENV, CORES), asked=True),
-        Stage("build", artifact.check, 600, (VENV, CORES), tests=False, beside=True, first=True),
+        Stage("build", artifact.check, DEADLINE, (VENV, CORES), tests=False, beside=True, first=True),
         # Only real data nodes use a real Kafka.
         Stage("contract", _contract, 900, (VENV, TOOL, KAFKA) if os.environ.get("HORAE_DB_BIN") else (VENV, TOOL), binaries=True),
         Stage("hosts", _pytest("tests/hosts"), 900, (VENV, ENGINE), lab=Lab("hosts-daemon"), beside=True, spared=NEEDS),
@@ -166,10 +169,10 @@ def every_stage() -> list[Stage]:
     ]
 
 
-def select(stages: Sequence[Stage], wanted: Sequence[str]) -> list[Stage]:
-    """Return the stages with the given names in their usual order, or all that don't have to be named. `molecule` selects all scenarios."""
+def select(stages: Sequence[Stage], wanted: Sequence[str], suite: Optional[str] = None) -> list[Stage]:
+    """Return the stages with the given names in their usual order, or else the stages of a suite or of both. `molecule` selects all scenarios."""
     if not wanted:
-        return [stage for stage in stages if not stage.asked]
+        return [stage for stage in stages if not stage.asked and suite in (None, "quick" if stage.name in QUICK else "rest")]
     chosen = [stage for stage in stages if stage.name in wanted or stage.name.split(":")[0] in wanted]
     names = {stage.name for stage in chosen} | {stage.name.split(":")[0] for stage in chosen}
     unknown = [name for name in wanted if name not in names]

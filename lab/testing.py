@@ -1,7 +1,8 @@
-"""`make test`: install the requirements, run the stages, print a table and a summary line."""
+"""Run the tests: install the requirements, run the stages, print a table and a summary line."""
 
 from __future__ import annotations
 
+import os
 import shutil
 import signal
 import sys
@@ -22,8 +23,9 @@ from lab.paths import ROOT
 
 REPORTS = ROOT / "build" / "reports"
 BYTECODE = ROOT / "build" / "code" / "hosts"
-# Must be less than the 70 minutes that all of .ci/run may take.
+# The time limit of one run. The variable can set an earlier end, in seconds since 1970, so that several runs share a limit.
 MINUTES = 68
+DEADLINE_VARIABLE = "LAB_DEADLINE"
 # To start another stage, this share of the processors' time must be idle over this number of seconds.
 LOOKS, ROOM = 120, 0.15
 _BUILDING = threading.Lock()
@@ -31,8 +33,7 @@ _BUILDING = threading.Lock()
 
 def _be_ended(number: int, _frame: Optional[FrameType]) -> None:
     # Like Ctrl-C: end the started processes and remove the labs. Ignore a second signal, which would interrupt this: when a terminal is lost, both the
-    # shell
-    # and the kernel send one, and make forwards its own.
+    # shell and the kernel send one, and make forwards its own.
     signal.signal(number, signal.SIG_IGN)
     raise KeyboardInterrupt
 
@@ -55,7 +56,7 @@ def _fresh_folder(stage: stages.Stage) -> Path:
 def _run(stage: stages.Stage, bin_folder: Path, total_deadline: float, output: Optional[IO[str]] = None) -> reports.Outcome:
     started = time.monotonic()
     folder = _fresh_folder(stage)
-    problem, real = None, False
+    problem, real, unfinished = None, False, False
     try:
         with _BUILDING:
             chosen = binaries.ensure(str(bin_folder / "python")) if stage.binaries else {}
@@ -65,10 +66,14 @@ def _run(stage: stages.Stage, bin_folder: Path, total_deadline: float, output: O
         stage.run(Context(bin_folder, variables, folder, min(started + stage.deadline, total_deadline), output, background=stage.beside))
     except LabError as error:
         problem = str(error)
+        # A stage that is still within its own limit isn't at fault if the time of the whole run ends.
+        unfinished = isinstance(error, watched.OutOfTime) and stage.skippable and total_deadline < started + stage.deadline
     finally:
         if stage.lab is not None and stage.lab.folder.exists():
             hosts.down(stage.lab)
     counts = reports.count(folder.glob("*.xml")) if stage.tests else None
+    if unfinished and not (counts and counts.failed) and not (folder / reports.FAILED).exists():
+        return reports.Outcome(stage.name, time.monotonic() - started, None, unfinished=True)
     skipped = reports.skips(folder.glob("*.xml"))
     wrong = reports.left_out(skipped, real) if stage.whole else []
     return reports.judge(stage.name, time.monotonic() - started, counts, problem, skipped, wrong, reports.unsteady(folder))
@@ -80,7 +85,7 @@ def _shown(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> repo
         outcome = _run(stage, bin_folder, total_deadline, output)
         output.seek(0)
         text = output.read()
-    say(f"\n=== {stage.name}\n{text}=== {stage.name}: {outcome.problem or 'ok'} ({outcome.seconds:.0f} s)")
+    say(f"\n=== {stage.name}\n{text}=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
     explained = not outcome.problem or outcome.unsteady or (outcome.counts and outcome.counts.failed)
     return outcome if explained else replace(outcome, last_words=reports.last_words(text))
 
@@ -88,7 +93,7 @@ def _shown(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> repo
 def _at_once(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
     say(f"\n=== {stage.name}")
     outcome = _run(stage, bin_folder, total_deadline)
-    say(f"=== {stage.name}: {outcome.problem or 'ok'} ({outcome.seconds:.0f} s)")
+    say(f"=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
     return outcome
 
 
@@ -113,14 +118,14 @@ class Queue:
                 left = self._deadline - time.monotonic()
                 if not stage.spared or stage.spared <= left:
                     return stage
-                self.spared[stage.name] = f"{left / 60:.0f} min were left, and it wants {stage.spared / 60:.0f}; type: python3 -m lab test {stage.name}"
+                self.spared[stage.name] = f"{left / 60:.0f} min were left, and it needs {stage.spared / 60:.0f}; run: python3 -m lab test {stage.name}"
             return None
 
 
 def _in_lanes(
     chosen: Sequence[stages.Stage], run_one: Callable[[stages.Stage], reports.Outcome], keep_going: bool, deadline: float
 ) -> tuple[list[reports.Outcome], Mapping[str, str]]:
-    """Run two stages at a time: one that measures, and one at low priority.
+    """Run two stages at a time: a stage that measures, and another at low priority.
     Return the outcomes in the order in which the stages ended, and the stages left out with the reasons.
     A third stage starts if enough processor time is idle, but not while stages without hosts run, and not on a slow machine: there, an idle cluster takes
     a third of a processor, so that three stages at once end later than one after the other.
@@ -128,9 +133,9 @@ def _in_lanes(
     """
     busy = {stage.name for stage in chosen if stage.lab is None or stage.first}
     measuring = Queue([stage for stage in chosen if not stage.beside], deadline)
-    others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, not stage.long)), deadline)
+    others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, bool(stage.spared), not stage.long)), deadline)
     outcomes: list[reports.Outcome] = []
-    say(f"side by side, each shown when it is over: {', '.join(stage.name for stage in chosen)}")
+    say(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in chosen)}")
 
     def over() -> bool:
         return watched.stopped.is_set() or not keep_going and any(outcome.problem for outcome in outcomes)
@@ -164,17 +169,18 @@ def _in_lanes(
     return outcomes, {**measuring.spared, **others.spared}
 
 
-def run(wanted: Sequence[str], keep_going: bool, minutes: Optional[int] = None) -> int:
+def run(wanted: Sequence[str], keep_going: bool, minutes: Optional[int] = None, suite: Optional[str] = None) -> int:
     """Run the tests. `minutes`: the time limit for all stages together and for each of them, for longer runs than usual."""
     _listen()
-    deadline = time.monotonic() + 60 * (minutes or MINUTES)
-    chosen = stages.select(stages.every_stage(), wanted)
+    shared_seconds = float(os.environ.get(DEADLINE_VARIABLE) or "inf") - time.time()
+    deadline = time.monotonic() + min(60 * (minutes or MINUTES), shared_seconds)
+    chosen = stages.select(stages.every_stage(), wanted, suite)
     if minutes:
         chosen = [replace(stage, deadline=60 * minutes) for stage in chosen]
     unable = {stage.name: stage.unable for stage in chosen if stage.unable}
     chosen = [stage for stage in chosen if not stage.unable]
     if wanted or minutes:
-        chosen = [replace(stage, spared=0) for stage in chosen]
+        chosen = [replace(stage, spared=0, skippable=False) for stage in chosen]
     started = time.monotonic()
     bin_folder = environment.ensure("test", {part for stage in chosen for part in stage.needs})
     outcomes = [reports.Outcome("setup", time.monotonic() - started, None)]

@@ -148,7 +148,7 @@ def test_a_test_that_fails_has_a_second_try_and_is_named(
     monkeypatch.delenv("PYTEST_ADDOPTS", raising=False)
     environment = {**os.environ, **reports.variables(folder, real)}
     done = subprocess.run([sys.executable, "-m", "pytest", "-q", *workers, str(tmp_path)], cwd=tmp_path, env=environment, check=False, capture_output=True)
-    assert done.returncode == 1
+    assert done.returncode == 1 and (folder / reports.FAILED).exists()
     assert reports.count(folder.glob("*.xml")) == (Counts(failed=2) if real else Counts(passed=1, failed=1))
     said = done.stdout.decode()
     assert ("test_one.py::test_once, the first try" in said and said.count("assert known, 'a hiccup'") == 1) is not real
@@ -171,7 +171,7 @@ def test_the_ci_script_believes_only_tests_that_ran(tmp_path: pathlib.Path, last
     make = tmp_path / "make"
     make.write_text(f"#!/bin/sh\necho \"called: $*\"\necho '{last_line}'\nexit {make_code}\n")
     make.chmod(0o755)
-    environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}", "LAB_DEADLINE": ""}
     done = subprocess.run([ROOT / ".ci" / "run"], env=environment, capture_output=True, text=True, check=False)
-    assert "called: test" in done.stdout
+    assert ("called: test-all" in done.stdout and done.stdout.endswith("24 passed, 0 failed, 0 skipped\n")) == (code == 0)
     assert done.returncode == code

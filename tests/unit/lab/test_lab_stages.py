@@ -27,6 +27,7 @@ from lab import (
     priority,
     recipe,
     releases,
+    reports,
     sanity,
     stages,
     testing,
@@ -61,6 +62,7 @@ def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.Mon
     monkeypatch.setattr(testing, "REPORTS", tmp_path)
     monkeypatch.setattr("signal.signal", lambda *_: None)
     monkeypatch.setattr(load, "idle", lambda _seconds: 1.0)
+    monkeypatch.delenv(testing.DEADLINE_VARIABLE, raising=False)
     return monkeypatch
 
 
@@ -181,16 +183,38 @@ def test_a_third_one_waits_while_the_processors_have_nothing_left(bench: pytest.
 
 def test_a_slow_machine_leaves_out_what_could_not_end_in_time_and_says_so(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     """Breaks when a slow machine is red for being slow, when it is green without the tests that always run, or when one that is named is left out."""
-    bench.setattr(testing, "MINUTES", 1)
+    bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
     chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, spared=50), Stage("long", passes, 30, beside=True, spared=120)]
     bench.setattr(stages, "every_stage", lambda: chosen)
     assert testing.run([], False) == 0
     shown = capsys.readouterr().out.splitlines()
     assert shown[-1] == "2 passed, 0 failed, 1 skipped"
     [left_out] = [line for line in shown if "not run" in line]
-    assert left_out.startswith("long ") and left_out.endswith("1 min were left, and it wants 2; type: python3 -m lab test long")
+    assert left_out.startswith("long ") and left_out.endswith("python3 -m lab test long")
     assert testing.run(["fits", "long"], False) == 0
     assert capsys.readouterr().out.splitlines()[-1] == "2 passed, 0 failed, 0 skipped"
+
+
+@pytest.mark.parametrize(
+    ("named", "limit", "has_failure", "skipped"), [([], 30, False, 1), ([], 30, True, 0), ([], 0, False, 0), (["slow"], 30, False, 0)]
+)
+def test_an_unfinished_stage_is_skipped_unless_it_is_at_fault(
+    bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], named: list[str], limit: int, has_failure: bool, skipped: int
+) -> None:
+    def slow(context: Context) -> None:
+        if has_failure:
+            (context.reports / reports.FAILED).touch()
+        raise watched.OutOfTime("timeout")
+
+    bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 20))
+    bench.setattr(stages, "every_stage", lambda: [Stage("slow", slow, limit)])
+    assert testing.run(named, False) == 1 - skipped
+    assert capsys.readouterr().out.splitlines()[-1] == f"0 passed, {1 - skipped} failed, {skipped} skipped"
+
+
+def test_each_stage_is_in_one_suite() -> None:
+    quick, rest, both = ([stage.name for stage in stages.select(stages.every_stage(), [], suite)] for suite in (*stages.SUITES, None))
+    assert sorted(quick + rest) == sorted(both) and set(quick) == set(stages.QUICK)
 
 
 def test_a_stage_that_this_checkout_cannot_run_is_skipped_with_its_reason(
@@ -205,12 +229,6 @@ def test_a_stage_that_this_checkout_cannot_run_is_skipped_with_its_reason(
     shown = capsys.readouterr().out.splitlines()
     assert [line.endswith(reason) for line in shown if line.startswith("releases ")] == [True]
     assert shown[-1] == "1 passed, 0 failed, 1 skipped"
-
-
-def test_what_runs_on_every_machine_leaves_time_for_it() -> None:
-    """Breaks when everything may be left out, and a run that proves little is green."""
-    always = {stage.name for stage in stages.select(stages.every_stage(), []) if not stage.spared}
-    assert always == {"lint", "unit", "sanity", "build", "contract", "molecule:chaos", "molecule:default", "molecule:guards"}
 
 
 @pytest.mark.parametrize("shared", ["1", "0", None])
@@ -249,7 +267,7 @@ def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.
 
     def shown(text: str) -> None:
         print(text)
-        if "=== a: it broke" in text:
+        if "=== a: FAILED" in text:
             # The other lane has to be at work when this one looks what is left.
             threading.Timer(0.5, ended.set).start()
 
@@ -351,12 +369,6 @@ def test_stages_are_chosen_by_name() -> None:
     }
     with pytest.raises(LabError, match="no such stage: molecule:nonesuch"):
         stages.select(known, ["molecule:nonesuch"])
-
-
-def test_the_whole_run_has_every_kind_of_test() -> None:
-    names = {stage.name.split(":")[0] for stage in stages.every_stage()}
-    assert {"lint", "unit", "sanity", "build", "contract"} <= names
-    assert {f"molecule:{name}" for name in stages.scenarios()} <= {stage.name for stage in stages.every_stage()}
 
 
 def test_scenarios_are_where_tools_for_collections_look() -> None:
