@@ -1,5 +1,5 @@
 ---
-# Every rule and every input is violated on purpose. The tests deploy the cluster when they need it.
+# Preflight refuses mistakes without changing a host. The tests deploy the cluster when they need it.
 platforms:
   - {name: meta1, groups: [horaemeta]}
   - {name: meta2, groups: [horaemeta]}

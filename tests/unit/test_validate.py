@@ -1,4 +1,4 @@
-"""What the inventory alone tells is told before any host is connected to, by validate.yml and by what deploys."""
+"""Mistakes in the inventory are reported before any connection to a host."""
 
 from __future__ import annotations
 
@@ -10,14 +10,18 @@ import sys
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# What is set, and a word of the refusal.
+# Mistakes for -e, by the rule that refuses them.
 BROKEN = {
-    "horaemeta_default_cluster_node_count=5": "horaemeta_default_cluster_node_count",
-    "horeadb_http_port=5441": "Did you mean horaedb_http_port",
-    "horaemeta_http_port=abc": "whole number",
-    "horaedb_data_dir=/var/lib": "horaedb_data_dir",
-    "horaedb_binary=/bin/true": "no program of horaedb",
-    '{"horaedb_environment": {"HORAEDB_SERVER_ADDRESS": "192.0.2.1"}}': "HORAEDB_SERVER_ADDR",
+    "count.static": "horaemeta_default_cluster_node_count=5",
+    "inventory.variable": "horaedb_dowtime=end",
+    "inventory.cut-off": "horaemeta_snapshot_calendar=*-*-* 03:00",
+    "value.type": "horaemeta_keep_generations=many",
+    "value.host": "horaedb_forget_tables=db9",
+    "value.hook": '{"horaedb_cluster_hooks": {"after_host": "/nowhere/hook.yml"}}',
+    "paths.shared": "horaedb_data_dir=/var/lib",
+    "artifact.binary": "horaedb_binary=/bin/true",
+    "repair.assignment": "horaedb_assignment_file=/nowhere/assignment.json",
+    "environment.unknown": '{"horaedb_environment": {"HORAEDB_SERVER_ADDRESS": "192.0.2.1"}}',
 }
 
 
@@ -33,9 +37,9 @@ class Controller:
         program.write_text("#!/bin/sh\n")
         self._variables = "horaemeta_binary=%s horaedb_binary=%s" % (program, program)
 
-    def play(self, playbook: str, *extra: str) -> subprocess.CompletedProcess[str]:
+    def play(self, playbook: str, *extra: str, options: tuple[str, ...] = ()) -> subprocess.CompletedProcess[str]:
         variables = [argument for one in (self._variables, *extra) for argument in ("-e", one)]
-        command = [sys.executable, "-m", "ansible", "playbook", "-i", str(ROOT / "inventories" / "cluster"), str(ROOT / playbook), *variables]
+        command = [sys.executable, "-m", "ansible", "playbook", "-i", str(ROOT / "inventories" / "cluster"), str(ROOT / playbook), *variables, *options]
         environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".collections"), "ANSIBLE_SSH_EXECUTABLE": str(self._ssh)}
         return subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, timeout=120, check=False)
 
@@ -56,12 +60,17 @@ def test_a_good_inventory_is_described(controller: Controller) -> None:
     assert not controller.has_connected()
 
 
-@pytest.mark.parametrize(("playbook", "mistake"), [("playbooks/validate.yml", next(iter(BROKEN))), *(("site.yml", mistake) for mistake in BROKEN)])
-def test_a_mistake_is_told_before_any_host_is_connected_to(controller: Controller, playbook: str, mistake: str) -> None:
-    """Breaks when somebody whose hosts are away, or don't exist yet, reads six times of that and never of the mistake."""
-    done = controller.play(playbook, mistake)
+@pytest.mark.parametrize("playbook", ["playbooks/validate.yml", "site.yml"])
+def test_all_mistakes_are_reported_before_any_connection(controller: Controller, tmp_path: pathlib.Path, playbook: str) -> None:
+    """Breaks when a kind of rule isn't called, when one mistake hides another, or when unreachable hosts hide the mistakes."""
+    (tmp_path / "hosts.yml").write_text("horeadb: {hosts: {spare: }}")
+    (tmp_path / "group_vars" / "all").mkdir(parents=True)
+    for name in ("all.yml", "all/more.yml"):
+        (tmp_path / "group_vars" / name).write_text("horaedb_http_port: 5440")
+    done = controller.play(playbook, *BROKEN.values(), options=("-i", str(tmp_path / "hosts.yml"), "-i", "/nowhere/hosts.yml"))
     assert done.returncode != 0
-    assert BROKEN[mistake] in done.stdout + done.stderr, done.stdout + done.stderr
+    for rule in (*BROKEN, "inventory.group", "inventory.hidden", "inventory.unread"):
+        assert "[%s]" % rule in done.stdout + done.stderr, done.stdout + done.stderr
     assert not controller.has_connected()
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tarfile
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
@@ -21,28 +20,10 @@ Hosts = Mapping[str, Any]
 
 @pytest.fixture(scope="session")
 def binaries(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder with broken builds, one subfolder for each kind."""
+    """A folder with a build for a newer glibc."""
     folder = tmp_path_factory.mktemp("binaries")
-    for flavour in ("crash", "badglibc"):
-        programs.broken(folder / flavour, flavour)
+    programs.broken(folder / "badglibc", "badglibc")
     return folder
-
-
-@pytest.fixture(scope="session")
-def no_daemons(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
-    """Files that operators have mistaken for a HoraeDB binary, by description."""
-    folder = tmp_path_factory.mktemp("no-daemons")
-    made = {name: folder / name for name in ("archive.tar.gz", "page.html", "empty")}
-    with tarfile.open(made["archive.tar.gz"], "w:gz") as archive:
-        archive.add("/bin/true", "horaedb-server")
-    made["page.html"].write_text("<!DOCTYPE html>\n<title>Sign in</title>\n")
-    made["empty"].touch()
-    member = programs.given()[programs.META]
-    if programs.is_simulator(member):
-        # A simulator is a script, and scripts aren't checked. The check recognizes an ELF program by an environment variable that only HoraeMeta reads.
-        member = folder / "member"
-        member.write_bytes(Path("/usr/bin/python3").read_bytes() + b"DEFAULT_CLUSTER_NODE_COUNT")
-    return {"a gzip archive": made["archive.tar.gz"], "an HTML page": made["page.html"], "an empty file": made["empty"], "the program of horaemeta": member}
 
 
 @pytest.fixture(scope="session")

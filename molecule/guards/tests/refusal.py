@@ -18,10 +18,12 @@ def filled(text: str, site: Site) -> str:
     return text
 
 
-def run(site: Site, *cases: Case) -> Run:
-    """Run site.yml with the changes of all cases. Arguments and groups come from the first case, so the others must have the same."""
+def run(site: Site, *cases: Case, options: Sequence[str] = ()) -> Run:
+    """Run site.yml with the changes of all cases."""
     everywhere, hosts = json.loads(filled(json.dumps(changes(cases)), site))
-    return site.run(*cases[0].arguments, everywhere=everywhere, hosts=hosts, groups=cases[0].groups, prefix=cases[0].prefix)
+    arguments = [argument for case in cases for argument in case.arguments]
+    groups = {name: members for case in cases for name, members in case.groups.items()}
+    return site.run(*options, *arguments, everywhere=everywhere, hosts=hosts, groups=groups, prefix=cases[0].prefix)
 
 
 def assert_refused(ended: Run, cases: Sequence[Case], site: Site) -> None:
@@ -32,14 +34,12 @@ def assert_refused(ended: Run, cases: Sequence[Case], site: Site) -> None:
 
 
 def names(cases: Sequence[Case]) -> str:
-    return ", ".join(map(str, cases))
+    return ", ".join(case.rule for case in cases)
 
 
 def assert_named(ended: Run, case: Case, site: Site) -> None:
-    """Check that the message of the case's rule contains all expected words, and that the other rules are reported too."""
+    """Check that the message of the case's rule contains all expected words."""
     assert_said(ended, ["[%s]" % case.rule, *(filled(word, site) for word in case.says)])
-    for rule in case.also:
-        assert_said(ended, ["[%s]" % rule])
 
 
 def assert_said(ended: Run, words: Sequence[str]) -> None:

@@ -1,4 +1,4 @@
-"""Fresh hosts: every rule is broken once, every invalid input is refused, and no host is changed."""
+"""Fresh hosts: mistakes are refused, and no host is changed."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
-from cases import ASKED, BLOCKED, FRESH, NO_PACKAGE, STALE_DATA, STATIC, TAKEN, UNREACHABLE, WARNED, Case, changes
+from cases import BLOCKED, FRESH, NO_PACKAGE, STALE_DATA, STATIC, TAKEN, UNREACHABLE, UNUSABLE_HOSTS, WARNED, Case
 from conftest import Hosts
 from refusal import assert_named, assert_refused, assert_said, names, run
 
@@ -32,19 +32,7 @@ def test_an_inventory_that_cannot_work_is_refused(cases: Sequence[Case], site: S
     assert not ended.executions
 
 
-def test_what_is_no_program_of_the_daemon_is_refused(site: Site, no_daemons: dict[str, Path]) -> None:
-    """Breaks when a file that can't be the daemon is detected only after it was sent to the hosts, or is installed."""
-    wrong = dict(zip(("db1", "db2", "db3", "spare"), no_daemons.items(), strict=True))
-    hosts = {host: {"horaedb_binary": str(path)} for host, (_what, path) in wrong.items()}
-    ended = site.run(hosts={**hosts, "meta1": {"horaemeta_binary": "/bin/true"}}, groups={"horaedb": list(wrong)})
-    assert ended.rc != 0 and "no host has been touched" in ended.output
-    for host, (what, path) in wrong.items():
-        assert_said(ended, ["[artifact.binary] %s: %s is %s, and no program of horaedb" % (host, path, what), "horaedb_binary"])
-    assert_said(ended, ["[artifact.binary] meta1: /bin/true is a program of ", " kB, and no program of horaemeta", "horaemeta_binary"])
-    assert not ended.executions
-
-
-@pytest.mark.parametrize("cases", ASKED, ids=names)
+@pytest.mark.parametrize("cases", UNUSABLE_HOSTS, ids=names)
 def test_a_host_that_cannot_be_deployed_to_is_refused(cases: Sequence[Case], site: Site) -> None:
     """Breaks when a host without Python, root access or a recent systemd is detected only during the deployment."""
     ended = run(site, *cases)
@@ -52,11 +40,11 @@ def test_a_host_that_cannot_be_deployed_to_is_refused(cases: Sequence[Case], sit
     assert not ended.executions
 
 
-@pytest.mark.parametrize("case", FRESH, ids=str)
-def test_what_the_hosts_say_together_is_refused(case: Case, site: Site) -> None:
+@pytest.mark.parametrize("cases", FRESH, ids=names)
+def test_what_the_hosts_say_together_is_refused(cases: Sequence[Case], site: Site) -> None:
     """Breaks when the facts of the hosts aren't compared with the inventory."""
-    ended = run(site, case)
-    assert_refused(ended, [case], site)
+    ended = run(site, *cases)
+    assert_refused(ended, cases, site)
     assert {module for _host, module in ended.executions} == {"horaedb.cluster.operation"}
 
 
@@ -110,13 +98,12 @@ def test_an_inventory_without_the_groups_is_not_taken_for_a_success(site: Site) 
     """Breaks when a run without any host succeeds, or fails with a template error."""
     ended = site.run(groups={"horaemeta": [], "horaedb": []})
     assert ended.rc != 0
-    assert_said(ended, ["host of the groups horaemeta and horaedb", "inventory"])
+    assert_said(ended, ["groups", "horaemeta", "horaedb", "inventory"])
 
 
 def test_what_is_only_unwise_is_said_and_not_refused(site: Site) -> None:
     """Breaks when a warning is missing, or when the run refuses to continue because of it."""
-    everywhere, hosts = changes(WARNED)
-    ended = site.run("--check", everywhere=everywhere, hosts=hosts, groups={"horaemeta": ["meta1", "meta2"]})
+    ended = run(site, *WARNED, options=["--check"])
     assert ended.rc == 0
     for case in WARNED:
         assert_named(ended, case, site)

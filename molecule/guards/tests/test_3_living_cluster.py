@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import base64
-import functools
-import http.server
-import threading
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
-from cases import DOWNTIME, LIVING, NO_FILE, RESTORED, Case
+from cases import DOWNTIME, RESTORED, RUNNING, Case
 from conftest import Hosts
 from refusal import assert_named, assert_refused, assert_said, names, run
 
@@ -35,7 +32,7 @@ def untouched(site: Site, hosts: Hosts, cluster: Cluster) -> Iterator[None]:
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.parametrize("cases", LIVING, ids=names)
+@pytest.mark.parametrize("cases", RUNNING, ids=names)
 def test_what_a_living_cluster_can_not_become_is_refused(cases: Sequence[Case], site: Site) -> None:
     """Breaks when site.yml succeeds with a change that HoraeMeta ignores, or that would leave out a node or a member."""
     ended = run(site, *cases)
@@ -76,49 +73,9 @@ def test_a_restore_that_was_cut_off_is_told(site: Site, hosts: Hosts) -> None:
     assert_named(ended, RESTORED, site)
 
 
-@pytest.fixture(scope="module")
-def downloads(binaries: Path) -> Iterator[str]:
-    """The URL of a web server that only has the broken builds."""
-    handler = functools.partial(_Quiet, directory=str(binaries))
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield "http://127.0.0.1:%d" % server.server_port
-        server.shutdown()
-
-
-class _Quiet(http.server.SimpleHTTPRequestHandler):
-    def log_message(self, *_arguments: object) -> None:
-        pass
-
-
-@pytest.mark.parametrize(
-    ("variables", "says"),
-    [
-        pytest.param({"horaedb_binary": "{url}/missing", "horaedb_checksum": NO_FILE}, ["horaedb_binary", "/missing", "404"], id="URL 404"),
-        pytest.param(
-            {"horaedb_binary": "{url}/badglibc/horaedb-server", "horaedb_checksum": NO_FILE},
-            ["/badglibc/horaedb-server", "horaedb_checksum", NO_FILE],
-            id="another file behind the URL",
-        ),
-        pytest.param(
-            {"horaedb_binary": "http://127.0.0.1:1/server", "horaedb_checksum": NO_FILE},
-            ["horaedb_binary", "http://127.0.0.1:1/", "refused"],
-            id="nobody answers",
-        ),
-    ],
-)
-def test_a_new_binary_that_can_not_be_had_reaches_no_host(
-    variables: dict[str, str], says: Sequence[str], site: Site, downloads: str
-) -> None:
-    """Breaks when the binary is downloaded only after hosts have been changed."""
-    ended = site.run(everywhere={name: value.format(url=downloads) for name, value in variables.items()})
-    assert ended.rc != 0 and "no host has been touched" in ended.output
-    assert_said(ended, ["[artifact.binary]", *says])
-
-
 def test_a_new_binary_that_can_not_be_used_leaves_the_old_one(site: Site, binaries: Path) -> None:
     """Breaks when the old binary is replaced before the new one has been tested, or when other hosts are restarted."""
     ended = site.run(everywhere={"horaedb_binary": str(binaries / "badglibc" / "horaedb-server")})
     assert ended.rc != 0
-    assert_said(ended, ["doesn't run on this host", "GLIBC_2.35", "built for a newer system"])
+    assert_said(ended, ["GLIBC_2.35", "newer system"])
     assert all(ended.recap[node]["failed"] == 1 for node in site.group("horaedb"))

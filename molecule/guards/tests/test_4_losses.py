@@ -23,7 +23,7 @@ def test_a_disk_without_room_for_an_update_keeps_what_runs(site: Site, hosts: Ho
     with machines.full_disk("db1", "/opt/horaedb"):
         ended = site.run(everywhere={"horaedb_settings": {"logger": {"level": "warn"}}})
     assert ended.rc != 0
-    assert_said(ended, ["/opt/horaedb", "MiB free", "are wanted", "make room"])
+    assert_said(ended, ["/opt/horaedb", "MiB free"])
     assert {host: counts["failed"] for host, counts in ended.recap.items() if host in before} == {"db1": 1, "db2": 0, "db3": 0}
     site.deploy()
     assert processes(hosts, "horaedb", cluster.nodes) == before

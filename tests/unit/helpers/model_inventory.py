@@ -49,7 +49,7 @@ class Case:
 
     @cached_property
     def _built(self) -> Built:
-        """Once: it is frozen, and each rule that is taken out asks every case again."""
+        """Cached, because several tests use each case."""
         members, nodes = self.start
         return build(with_defaults(members, self.members, MEMBER_ROLES), with_defaults(nodes, self.nodes, NODE_ROLES))
 

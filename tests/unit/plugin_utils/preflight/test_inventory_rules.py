@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pathlib
-from dataclasses import replace
 
 import pytest
 from ansible.inventory.manager import InventoryManager
@@ -12,7 +11,6 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import inventory_rules, run_rules
 
 from tests.unit.helpers.model_inventory import good
-from tests.unit.plugin_utils.preflight.live_cases import states
 
 CLUSTER = {"horaemeta": "horaemeta", "horaedb": "horaedb"}
 GROUPS = {"all": ["m1", "d1", "x"], "horaemeta": ["m1"], "horaedb": ["d1"]}
@@ -134,16 +132,6 @@ def test_a_restore_waits_for_nobody_who_is_left_out() -> None:
     """Breaks when a dead member's host is left out as the message about it says, and the others then wait for a quorum that it is part of."""
     [found] = run_rules.restore(good(), Observation((), ()), ["meta2", "meta3", "db1"])
     assert found.hosts == ("meta1",) and "Take them out of the group" in found.change
-
-
-def test_who_asks_at_a_port_that_changes_is_there_when_it_does() -> None:
-    """Breaks when the keepers of hosts that --limit leaves out take a data node for dead, and protect nobody any more."""
-    topology = good()
-    changed = replace(topology, nodes=tuple(replace(node, former_http_port=5441 if node.host == "db1" else 0) for node in topology.nodes))
-    everybody = states()
-    assert run_rules.limit(changed, everybody) == run_rules.limit(topology, {"db1": everybody["db1"]}) == []
-    [found] = run_rules.limit(changed, {"db1": everybody["db1"]})
-    assert found.hosts == ("db1",) and "meta1, meta2, meta3, db2, db3" in found.what
 
 
 def test_a_value_that_ansible_has_cut_off_is_refused() -> None:

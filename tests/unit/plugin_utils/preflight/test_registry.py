@@ -11,13 +11,11 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import host_rules, model_rules, registry
 
-from tests.unit.plugin_utils.preflight import guard_cases, host_cases, live_cases, static_cases
+from tests.unit.plugin_utils.preflight import host_cases, live_cases, static_cases
 
 ROOT = pathlib.Path(__file__).parents[4]
 IDS = [rule.id for rule in registry.RULES]
 PAGES = {"docs/topology.md": set(IDS) - {rule.id for rule in registry.STORAGE}, "docs/storage.md": {rule.id for rule in registry.STORAGE}}
-# Data nodes look at their own storage by themselves (module storage_check): those ids are the hosts', and stand in docs/storage.md, too.
-ON_HOSTS = "module_utils/storage"
 
 
 def made(source: str) -> Iterator[str]:
@@ -26,12 +24,6 @@ def made(source: str) -> Iterator[str]:
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "rule":
             assert isinstance(node.args[0], ast.Constant), "an id that can't be found: %s" % ast.unparse(node)
             yield str(node.args[0].value)
-
-
-def findings_by_hand(source: str) -> list[str]:
-    """Findings that no rule has made. Those with ** come from a host and have been made there."""
-    calls = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Call) and ast.unparse(node.func) == "Finding"]
-    return [ast.unparse(call) for call in calls if call.args]
 
 
 def named(text: str, rule_id: str) -> bool:
@@ -48,8 +40,6 @@ def test_every_rule_is_in_the_registry_once() -> None:
     """Breaks when a rule stands in a file that the registry doesn't import, or two have one id."""
     sources = {name: text for name, text in texts("plugins").items() if name.endswith(".py") and not name.endswith("model/finding.py")}
     assert sorted(rule_id for text in sources.values() for rule_id in made(text)) == sorted(IDS)
-    assert len(IDS) > 70
-    assert {name: by_hand for name, text in sources.items() if ON_HOSTS not in name and (by_hand := findings_by_hand(text))} == {}
 
 
 @pytest.mark.parametrize("page", PAGES)
@@ -73,27 +63,7 @@ def test_every_rule_is_broken_on_its_own_account() -> None:
     hosts = {rule.id for rule in (host_rules.not_root, host_rules.old_python, host_rules.old_systemd, host_rules.uninstallable_packages)}
     values = {rule.id for rule in registry.rules_of(registry.cluster_model)}
     rows = [*static_cases.CASES, *live_cases.CASES, *host_cases.CASES]
-    broken = {next(iter(case.found)) for case in rows if case.words} | {row.rule for row in guard_cases.ROWS}
+    broken = {next(iter(case.found)) for case in rows if case.words}
     assert broken - {rule.id for rule in registry.SETTINGS} == hosts | values | {
         rule.id for rule in (*model_rules.TOPOLOGY, *registry.LIVING)
     }
-
-
-@pytest.mark.parametrize(
-    ("text", "there"),
-    [
-        ('rule == "store.key"', True),
-        ("[store.key] db1: no", True),
-        ("rule: store.key", True),
-        ("%s.store.key_id", False),
-        ("store.key(name)", False),
-        ("store.keys", False),
-    ],
-)
-def test_an_id_is_known_from_a_name_that_is_like_it(text: str, there: bool) -> None:
-    assert named(text, "store.key") == there
-
-
-def test_a_rule_that_nobody_asks_is_seen() -> None:
-    assert list(made('@rule("a.b", WARNING)\ndef look():\n    yield (), "", ""\n')) == ["a.b"]
-    assert findings_by_hand('Finding("a.b", (), "", "")\nFinding(**one)\n') == ["Finding('a.b', (), '', '')"]

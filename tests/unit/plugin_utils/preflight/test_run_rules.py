@@ -16,7 +16,7 @@ def test_who_asks_a_daemon_is_not_left_out_of_its_change(change: dict[str, objec
     """Breaks when `move.yml --limit db1` leaves the keepers with a node that they no longer find."""
     topology = good()
     moved = replace(topology, nodes=(replace(topology.nodes[0], **change), *topology.nodes[1:]))  # type: ignore[arg-type]
-    assert [finding.hosts for finding in run_rules.limit(moved, states("db1"))] == ([("db1",)] if change else [])
+    assert [(finding.rule, finding.hosts) for finding in run_rules.limit(moved, states("db1"))] == ([("run.limit", ("db1",))] if change else [])
     assert run_rules.limit(moved, states()) == []
 
 

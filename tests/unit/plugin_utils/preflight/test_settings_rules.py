@@ -135,3 +135,20 @@ def test_what_the_model_refuses_already_is_said_once(variables: dict[str, Any], 
 )
 def test_what_is_right_has_no_finding(variables: dict[str, Any]) -> None:
     assert [finding.sentence() for finding in of("db", variables)] == []
+
+
+@pytest.mark.parametrize(
+    ("variables", "words"),
+    [
+        (wrong_settings.storage(mem_cache_capacty="1GiB"), ["mem_cache_capacity"]),
+        (wrong_settings.storage(disk_cache_capacity="100MiB"), ["100MiB", "134217728"]),
+        (wrong_settings.settings("server.timeout", 30), ["30", "duration"]),
+        (wrong_settings.settings(wrong_settings.ETCD + "shard_lock_lease_check_interval", "40s"), ["40s", "shard_lock_lease_ttl_sec"]),
+        (wrong_settings.environment(HORAEDB_SERVER_ADDRESS="192.0.2.1"), ["HORAEDB_SERVER_ADDR?"]),
+        (wrong_settings.environment(HORAEDB_COMPACT_PICK_BY_SEQ="yes"), ["'yes'"]),
+        ({"horaedb_version": "newest"}, ["'newest'"]),
+    ],
+)
+def test_a_finding_names_the_wrong_value_or_the_right_key(variables: dict[str, Any], words: list[str]) -> None:
+    [finding] = of("db", variables)
+    assert [word for word in words if word not in finding.sentence()] == []

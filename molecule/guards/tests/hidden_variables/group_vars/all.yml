@@ -1,2 +1,0 @@
----
-horaedb_http_port: 5440

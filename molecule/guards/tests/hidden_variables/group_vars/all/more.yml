@@ -1,2 +1,0 @@
----
-example_variable: 1
