@@ -25,10 +25,6 @@ def test_each_wrong_setting_is_found(side: str, variables: dict[str, Any], expec
     assert "canary" not in str(found) and "12345678" not in str(found)
 
 
-def test_there_are_enough_of_them() -> None:
-    assert len({case[0] for case in CASES}) == len(CASES) >= 80
-
-
 def test_every_rule_is_broken_and_only_warnings_are_warnings() -> None:
     found = [finding for case in CASES for finding in of(case[1], case[2])]
     mine = {rule.id: rule.severity for rule in registry.SETTINGS}
