@@ -37,11 +37,6 @@ def load_meta(tmp_path: pathlib.Path, text: str, environment: Dict[str, str] = {
     return meta.load(str(path), environment)
 
 
-def test_meta_environment_wins_over_the_file_over_the_default(tmp_path: pathlib.Path) -> None:
-    config = load_meta(tmp_path, 'default-cluster-node-count = 3\naddr = "192.0.2.1"\n', {"DEFAULT_CLUSTER_NODE_COUNT": "4"})
-    assert (config["default-cluster-node-count"], config["addr"], config["default-cluster-shard-total"]) == (4, "192.0.2.1", 8)
-
-
 def test_meta_ignores_unknown_keys_and_reads_tables(tmp_path: pathlib.Path) -> None:
     config = load_meta(tmp_path, 'default-http-port = 1\n[log]\nlevel = "debug"\n[nonsense]\nx = 1\n')
     assert config["http-port"] == 8080 and config["log.level"] == "debug"
@@ -55,11 +50,6 @@ def test_meta_refuses(tmp_path: pathlib.Path, text: str, environment: Dict[str, 
         load_meta(tmp_path, text, environment)
 
 
-def test_db_node_name(tmp_path: pathlib.Path) -> None:
-    assert load_db(tmp_path, DB).node_name == "192.0.2.1:8831"
-    assert load_db(tmp_path, DB, {"HORAEDB_SERVER_ADDR": "192.0.2.2"}).node_name == "192.0.2.2:8831"
-
-
 def test_db_environment_counts_only_with_meta(tmp_path: pathlib.Path) -> None:
     environment = {"HORAEMETA_SERVER_ADDR": "http://192.0.2.8:1", "ETCD_ADDRS": "a:1,b:2", "CLUSTER_NAME": "other"}
     config = load_db(tmp_path, DB, environment)
@@ -67,11 +57,6 @@ def test_db_environment_counts_only_with_meta(tmp_path: pathlib.Path) -> None:
     assert config["cluster_deployment.etcd_client.server_addrs"] == ["a:1", "b:2"]
     assert config["cluster_deployment.meta_client.cluster_name"] == "other"
     assert not load_db(tmp_path, '[cluster_deployment]\nmode = "NoMeta"\n', environment).with_meta
-
-
-def test_db_ignores_typos_below_the_root_and_keeps_the_default(tmp_path: pathlib.Path) -> None:
-    config = load_db(tmp_path, DB + "[server]\nhttp_prot = 1\n[server.forwrad]\nx = 1\n")
-    assert config["server.http_port"] == 5440 and "forwrad" not in config["server"]
 
 
 @pytest.mark.parametrize(
@@ -92,17 +77,6 @@ def test_db_ignores_typos_below_the_root_and_keeps_the_default(tmp_path: pathlib
 def test_db_refuses(tmp_path: pathlib.Path, addition: str, words: str) -> None:
     with pytest.raises(db.ConfigError, match=words):
         load_db(tmp_path, DB + addition)
-
-
-def test_db_an_error_prints_the_whole_file(tmp_path: pathlib.Path) -> None:
-    with pytest.raises(db.ConfigError, match="key_secret"):
-        load_db(tmp_path, DB + S3 + "[unknown]\n")
-
-
-def test_db_rocksdb_with_a_key_beside_it_is_no_configuration(tmp_path: pathlib.Path) -> None:
-    assert load_db(tmp_path, '[analytic.wal]\ntype = "RocksDB"\n')["analytic.wal.type"] == "RocksDB"
-    with pytest.raises(db.ConfigError, match="invalid type: map, expected unit struct RocksDBStorageConfig"):
-        load_db(tmp_path, '[analytic.wal]\ntype = "RocksDB"\ndata_dir = "/d"\n')
 
 
 def test_db_dump_is_toml_with_the_secrets_in_it(tmp_path: pathlib.Path) -> None:

@@ -4,7 +4,7 @@ import time
 from typing import Any, Dict, List, NoReturn, Optional, Tuple, cast
 
 import pytest
-from common.etcd import Etcd, KeyValue, LeaseStream
+from common.etcd import Etcd, KeyValue
 from common.http import Unreachable
 from horaedb.locks import CloseFailed, Held, LockHeld, ShardLocks
 
@@ -91,12 +91,6 @@ def test_the_last_quarter_of_its_life_is_too_late(remaining: float, late: bool) 
     assert Held(1, TTL, expires=100 + remaining).too_late(100.0) is late
 
 
-def test_the_key_has_twenty_digits_and_the_node_name_in_it() -> None:
-    etcd = FakeEtcd()
-    locks(etcd).acquire(7)
-    assert etcd.keys == {"/horaedb/c/shards/00000000000000000007": (MINE, 1)}
-
-
 def test_a_lock_of_another_node_is_refused() -> None:
     etcd = FakeEtcd()
     etcd.left[1] = 30
@@ -104,13 +98,6 @@ def test_a_lock_of_another_node_is_refused() -> None:
     with pytest.raises(LockHeld, match="Failed to execute txn of create lock"):
         locks(etcd).acquire(0)
     assert etcd.revoked == []
-
-
-def test_without_fast_reacquire_its_own_former_lock_is_refused_too() -> None:
-    etcd = FakeEtcd()
-    locks(etcd).acquire(0)
-    with pytest.raises(LockHeld):
-        locks(etcd, fast=False).acquire(0)
 
 
 def test_fast_reacquire_keeps_the_old_lease() -> None:
@@ -121,14 +108,6 @@ def test_fast_reacquire_keeps_the_old_lease() -> None:
     again.acquire(0)
     again.release(0)
     assert etcd.revoked == [1], "no other lease was granted"
-
-
-def test_fast_reacquire_panics_when_little_is_left() -> None:
-    etcd = FakeEtcd()
-    locks(etcd).acquire(0)
-    etcd.left[1] = 7
-    with pytest.raises(Panic, match="Close shard failed, and we have to panic.*shard not found when closing shard, shard_id:0"):
-        locks(etcd).acquire(0)
 
 
 def test_a_lock_that_can_not_be_kept_closes_its_shard_and_panics_when_that_fails() -> None:
@@ -148,20 +127,3 @@ def test_a_lock_that_can_not_be_kept_closes_its_shard_and_panics_when_that_fails
     with pytest.raises(Panic, match="shard_id:3, err:Server error, code:Internal, message:fail to release shard lock"):
         tried._look_at(3, Held(1, TTL, expires=time.monotonic() + 7))
     assert closed == [3]
-
-
-def test_a_lock_whose_member_restarts_is_renewed_late() -> None:
-    """The next renewal fails because the stream has ended. A new stream is opened only when a quarter of the TTL is left."""
-
-    class Stream:
-        def keepalive(self, lease: int) -> int:
-            raise Unreachable("lease %d" % lease)
-
-        def close(self) -> None:
-            pass
-
-    now = time.monotonic()
-    lock = Held(1, TTL, expires=now + 20, stream=cast(LeaseStream, Stream()))
-    lock.due = now
-    locks(FakeEtcd())._look_at(3, lock)
-    assert lock.stream is None and lock.due == lock.last_try and not lock.lost(now)

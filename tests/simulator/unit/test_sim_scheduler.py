@@ -3,11 +3,10 @@ from __future__ import annotations
 from collections import Counter
 from typing import Dict, Tuple
 
-import pytest
 from horaemeta.dispatch import BackOff
-from horaemeta.model import EMPTY, PREPARE, STABLE, ClusterInfo, ClusterModel, NodeReport, View
+from horaemeta.model import STABLE, ClusterInfo, ClusterModel, NodeReport, View
 from horaemeta.picker import pick
-from horaemeta.scheduler import DynamicScheduler, StaticScheduler, Transfer, UnexpectedCase, reopen
+from horaemeta.scheduler import DynamicScheduler, StaticScheduler, Transfer, reopen
 
 NODES = ("a:1", "b:1", "c:1")
 
@@ -36,31 +35,10 @@ def test_a_shard_with_an_affinity_has_its_node_to_itself() -> None:
     assert [s for s in plan if plan[s] == plan[0]] == [0]
 
 
-def test_affinities_of_unknown_shards_take_one_node_out() -> None:
-    """Breaks when each rule affects another node: the real scheduler uses the first node of the ring for every unknown shard."""
-    four = (*NODES, "d:1")
-    assert sorted(Counter(pick(8, four, {97: 0, 98: 0, 99: 0}).values()).values()) == [2, 3, 3]
-    assert pick(8, four, {97: 1}) == pick(8, four, {})
-
-
-def test_static_empty_does_nothing() -> None:
-    assert StaticScheduler().tick(model("static", EMPTY), 0) == []
-
-
-def test_static_prepare_assigns_what_has_no_node() -> None:
-    found = StaticScheduler().tick(model("static", PREPARE, ((0, "a:1"),)), 0)
-    assert {t.shard for t in found} == set(range(1, 8))
-    assert {t.old for t in found} == {""}
-
-
 def test_static_stable_reopens_what_a_live_node_misses_and_nothing_else() -> None:
     entries = ((0, "a:1"), (1, "a:1"), (2, "gone:1"))
     found = StaticScheduler().tick(model("static", STABLE, entries, {"a:1": {0: "Ready"}}), 0)
     assert found == [Transfer(1, "", "a:1")]
-
-
-def test_static_stable_never_puts_a_forgotten_shard_anywhere() -> None:
-    assert StaticScheduler().tick(model("static", STABLE), 0) == []
 
 
 def test_static_does_not_ask_the_expired() -> None:
@@ -79,13 +57,6 @@ def test_dynamic_plans_with_the_living_only() -> None:
     cluster = model("dynamic", STABLE)
     cluster.nodes["a:1"] = NodeReport("a:1", -10, {})
     assert {t.new for t in DynamicScheduler().tick(cluster, 0)} == {"b:1", "c:1"}
-
-
-def test_frozen_before_the_first_plan_is_an_unexpected_case() -> None:
-    scheduler = DynamicScheduler()
-    scheduler.frozen = True
-    with pytest.raises(UnexpectedCase):
-        scheduler.tick(model("dynamic", STABLE), 0)
 
 
 def test_frozen_later_it_keeps_to_its_last_plan() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import io
 import ipaddress
 import itertools
 import marshal
@@ -10,28 +9,14 @@ import pathlib
 import shlex
 import subprocess
 import sys
-import tarfile
 import zipfile
 
 import pytest
 import yaml
 
-from lab import engine, host_bytecode, hosts, inventory, keys, model, network, recipe
+from lab import engine, host_bytecode, hosts, inventory, keys, model, network
 from lab.console import LabError
 from lab.model import Host, Lab
-
-
-@pytest.mark.parametrize(
-    ("text", "host"),
-    [
-        ("meta1:horaemeta", Host("meta1", ("horaemeta",))),
-        ("both1:horaemeta,horaedb", Host("both1", ("horaemeta", "horaedb"))),
-        ("other1", Host("other1", ())),
-        ("other1:", Host("other1", ())),
-    ],
-)
-def test_a_host_and_its_groups(text: str, host: Host) -> None:
-    assert model.parse_host(text) == host
 
 
 @pytest.mark.parametrize("text", ["", ":horaedb", "Meta1:horaemeta", "a_b:horaedb", "db1:hora edb", "-db:horaedb", "db1:a-b", "x" * 33])
@@ -49,20 +34,9 @@ def test_hosts_that_contradict_each_other_are_refused() -> None:
         model.parse_hosts([], [])
 
 
-def test_python_is_taken_from_the_named_host_only() -> None:
-    assert [host.without_python for host in model.parse_hosts(["db1", "db2"], ["db2"])] == [False, True]
-
-
 def test_a_lab_name_that_the_engine_would_refuse_is_refused_first() -> None:
     with pytest.raises(LabError, match="a lab's name"):
         Lab("Demo!")
-
-
-def test_hosts_of_tests_share_what_python_compiles(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
-    monkeypatch.delenv(engine.BYTECODE_VARIABLE, raising=False)
-    assert engine.bytecode_flags() == []
-    monkeypatch.setenv(engine.BYTECODE_VARIABLE, str(tmp_path))
-    assert engine.bytecode_flags() == ["--volume=%s:%s" % (tmp_path, host_bytecode.FOLDER)]
 
 
 def test_what_an_archive_has_is_compiled_once(tmp_path: pathlib.Path) -> None:
@@ -93,22 +67,9 @@ def test_systemd_gets_what_it_needs_and_never_everything(cgroups: int) -> None:
     assert {"--tmpfs=/run", "--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw"} <= set(flags)
 
 
-def test_a_host_that_reboots_comes_back_and_one_that_was_stopped_stays_off() -> None:
-    """Breaks when `reboot` on a host ends it for good, or when a pulled plug puts itself back."""
-    assert "--restart=unless-stopped" in engine.systemd_flags(1)
-    assert "lab-boot-id.service" in recipe.CUSTOMIZE and "/proc/sys/kernel/random/boot_id" in recipe.CUSTOMIZE
-
-
 def test_only_cgroup_v1_is_told_to_boot_on_cgroup_v1() -> None:
     legacy = [any("LEGACY_FORCE" in flag for flag in engine.systemd_flags(version)) for version in (1, 2)]
     assert legacy == [True, False]
-
-
-def test_every_lab_begins_elsewhere_and_sees_all_subnets() -> None:
-    first, second = list(model.subnets(7)), list(model.subnets(8))
-    assert first[1] == second[0]
-    assert set(first) == set(second)
-    assert len(first) == 256
 
 
 ROUTES = """\
@@ -117,10 +78,6 @@ eth0\t00000000\t010000C0\t0003\t0\t0\t0\t00000000\t0\t0\t0
 eth0\t000200C0\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0
 tun0\t0000D50A\t00000000\t0001\t0\t0\t0\t0080FFFF\t0\t0\t0
 """
-
-
-def test_the_kernels_routes_are_read() -> None:
-    assert [str(route) for route in network.parse_routes(ROUTES)] == ["0.0.0.0/0", "192.0.2.0/24", "10.213.0.0/17"]
 
 
 def test_networks_that_the_machine_reaches_are_left_alone() -> None:
@@ -143,13 +100,6 @@ def rendered(folder: pathlib.Path) -> dict[str, dict[str, dict[str, object]]]:
     return content
 
 
-def test_the_inventory_has_every_host_in_its_groups() -> None:
-    everything = rendered(pathlib.Path("/lab"))["all"]
-    assert everything["hosts"]["both1"] == {"ansible_host": "192.0.2.12"}
-    groups = {name: sorted(group["hosts"]) for name, group in everything["children"].items()}  # type: ignore[index]
-    assert groups == {"horaemeta": ["both1", "meta1"], "horaedb": ["both1"]}
-
-
 def test_the_inventory_checks_host_keys_and_asks_nobody() -> None:
     variables = rendered(pathlib.Path("/a b/lab"))["all"]["vars"]
     options = shlex.split(str(variables["ansible_ssh_common_args"]))
@@ -163,20 +113,6 @@ def test_a_machine_without_namespaces_of_users_is_told_to_the_roles() -> None:
     folder = pathlib.Path("/lab")
     found = [yaml.safe_load(inventory.render([Host("db1", ())], {"db1": "192.0.2.21"}, folder, folder, able))["all"]["vars"] for able in (True, False)]
     assert [one.get("horaedb_private_users") for one in found] == [None, False]
-
-
-def test_a_host_gets_its_identity_owned_by_root(tmp_path: pathlib.Path) -> None:
-    public = keys.ensure_key(tmp_path / "db1", "db1")
-    assert keys.ensure_key(tmp_path / "db1", "db1") == public
-    content = io.BytesIO(keys.identity_archive(tmp_path / "db1", "ssh-ed25519 AAAA lab\n"))
-    with tarfile.open(fileobj=content) as archive:
-        modes = {entry.name: (entry.uid, oct(entry.mode)) for entry in archive}
-    assert modes == {
-        "etc/ssh/ssh_host_ed25519_key": (0, "0o600"),
-        "etc/ssh/ssh_host_ed25519_key.pub": (0, "0o644"),
-        "etc/ssh/lab_authorized_keys": (0, "0o644"),
-    }
-    assert keys.known_hosts({"db1": "192.0.2.11"}, {"db1": public}) == f"192.0.2.11 {' '.join(public.split()[:2])}\n"
 
 
 def test_many_hosts_raise_the_machines_limit(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:

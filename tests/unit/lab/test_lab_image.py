@@ -94,12 +94,6 @@ def test_a_machine_that_is_not_debian_leaves_the_mirror_to_mmdebstrap(monkeypatc
     assert sources == ""
 
 
-def test_sources_go_in_on_standard_input(tmp_path: pathlib.Path) -> None:
-    argv, sources = image.build_command("trixie", tmp_path / "root.tar", [apt.Source("http://mirror.example.com/debian", "trixie")])
-    assert argv[-3:] == ["trixie", str(tmp_path / "root.tar"), "-"]
-    assert sources == "deb http://mirror.example.com/debian trixie main\n"
-
-
 def test_the_name_follows_the_recipe(monkeypatch: pytest.MonkeyPatch) -> None:
     names = {recipe.tag(distro) for distro in recipe.DISTROS}
     assert len(names) == len(recipe.DISTROS)

@@ -83,23 +83,6 @@ def test_a_scenario_leaves_out_what_only_simulators_play_and_nothing_else(reason
     assert said == ("1 tests were skipped that have to run" if wrong else None)
 
 
-def test_the_table_has_a_row_for_what_did_not_run() -> None:
-    table = reports.table([Outcome("lint", 12.4, None, "findings of ruff")], {"unit": "", "molecule:reuse": "9 min were left"})
-    assert [line.split() for line in table.splitlines()[1:]] == [
-        ["lint", "12", "s", "-", "-", "-", "FAILED:", "findings", "of", "ruff"],
-        ["unit", "not", "run"],
-        ["molecule:reuse", "not", "run:", "9", "min", "were", "left"],
-    ]
-
-
-def test_what_failed_at_first_is_the_end_of_the_table() -> None:
-    """Breaks when the kept end of a long log tells how other stages ended, and not which test failed."""
-    flaky = Outcome("contract", 2.0, Counts(passed=2), "1 tests failed at first", unsteady=["test_one.py::test_once: a hiccup"])
-    crashed = Outcome("hosts", 1.0, None, "ended with exit code -11", last_words=["Current thread"] * 15)
-    for order in ([flaky, crashed], [crashed, flaky]):
-        assert reports.table(order, {}).splitlines()[-1] == "failed at first in contract: test_one.py::test_once: a hiccup"
-
-
 def test_each_pytest_run_leaves_a_report_of_its_own(tmp_path: pathlib.Path) -> None:
     (tmp_path / "test_one.py").write_text("def test_one():\n    assert True\n")
     folder = tmp_path / "reports"

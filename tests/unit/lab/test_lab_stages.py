@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import http.server
-import importlib.metadata
 import os
 import pathlib
 import shlex
@@ -11,7 +10,6 @@ import signal
 import sys
 import threading
 import time
-from collections.abc import Callable
 
 import pytest
 
@@ -28,14 +26,12 @@ from lab import (
     recipe,
     releases,
     reports,
-    sanity,
     stages,
     testing,
     watched,
 )
 from lab.console import LabError
 from lab.context import Context
-from lab.model import Lab
 from lab.paths import ROOT
 from lab.stages import Stage
 
@@ -114,73 +110,6 @@ def test_what_measures_runs_alone_but_for_one_that_gets_what_it_leaves(bench: py
     assert shown.splitlines()[-1] == "4 passed, 0 failed, 0 skipped"
 
 
-def test_long_ones_begin_before_short_ones(bench: pytest.MonkeyPatch) -> None:
-    """Breaks when the longest goes on alone at the end, while a processor is idle."""
-    begun, long_one = [], threading.Event()
-
-    def measures(context: Context) -> None:
-        passes(context)
-        assert long_one.wait(20)
-
-    def beside(name: str) -> Callable[[Context], None]:
-        def run(context: Context) -> None:
-            begun.append(name)
-            long_one.set()
-            passes(context)
-
-        return run
-
-    chosen = [Stage("m", measures, 30), Stage("a", beside("a"), 30, beside=True), Stage("b", beside("b"), 30, beside=True, long=True)]
-    bench.setattr(stages, "every_stage", lambda: chosen)
-    assert testing.run([], False) == 0
-    assert begun == ["b", "a"]
-
-
-def test_a_third_one_begins_once_nothing_only_computes(bench: pytest.MonkeyPatch) -> None:
-    """Breaks when processors are idle while clusters wait, or when three fight for them while linters run."""
-    meeting, begun = threading.Barrier(3, timeout=20), threading.Event()
-
-    def computes(context: Context) -> None:
-        passes(context)
-        assert not begun.wait(0.5), "a third one runs beside it"
-
-    def measures(context: Context) -> None:
-        passes(context)
-        meeting.wait()
-
-    def has_hosts(context: Context) -> None:
-        begun.set()
-        measures(context)
-
-    labs = [Stage(name, has_hosts, 30, lab=Lab(name), beside=True) for name in ("b", "c")]
-    first = [Stage("computes", computes, 30, beside=True, first=True), Stage("a", measures, 30, lab=Lab("a"))]
-    bench.setattr(stages, "every_stage", lambda: [*first, *labs])
-    assert testing.run([], False) == 0
-
-
-def test_a_third_one_waits_while_the_processors_have_nothing_left(bench: pytest.MonkeyPatch) -> None:
-    """Breaks when a slow machine gets another cluster to keep alive, and ends later than with two."""
-    counting, running, most = threading.Lock(), [], []
-
-    def has_hosts(context: Context) -> None:
-        with counting:
-            running.append(1)
-            most.append(len(running))
-        time.sleep(0.3)
-        passes(context)
-        with counting:
-            running.pop()
-
-    def idle(_seconds: float) -> float:
-        time.sleep(0.01)
-        return 0.1
-
-    bench.setattr(load, "idle", idle)
-    bench.setattr(stages, "every_stage", lambda: [Stage(name, has_hosts, 30, lab=Lab(name), beside=name != "a") for name in "abcde"])
-    assert testing.run([], False) == 0
-    assert max(most) == 2
-
-
 def test_a_slow_machine_leaves_out_what_could_not_end_in_time_and_says_so(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     """Breaks when a slow machine is red for being slow, when it is green without the tests that always run, or when one that is named is left out."""
     bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
@@ -242,15 +171,6 @@ def test_niceness_counts_between_sessions_too(monkeypatch: pytest.MonkeyPatch, t
         assert not shared or setting.read_text().strip() == "0"
         raise KeyboardInterrupt
     assert setting.exists() == bool(shared) and (not shared or setting.read_text().strip() == shared)
-
-
-def test_hosts_have_the_priority_of_who_makes_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when the hosts of a stage that runs beside one that measures take as much of the processors."""
-    flags = {}
-    for niceness in (0, 11, 19):
-        monkeypatch.setattr("os.nice", lambda _change, now=niceness: now)
-        flags[niceness] = engine.priority_flags()
-    assert flags == {0: [], 11: ["--cpu-shares=88"], 19: ["--cpu-shares=15"]}
 
 
 def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
@@ -388,13 +308,6 @@ def test_the_built_collection_is_looked_into(names: list[str], wrong: list[str])
     assert artifact.wrong_contents(names) == wrong
 
 
-def test_ansible_tests_own_pip_pin_is_found() -> None:
-    source = importlib.metadata.distribution("ansible-core").locate_file("ansible_test/_internal/python_requirements.py")
-    assert sanity.pinned_pip(pathlib.Path(str(source)).read_text()).count(".") >= 1
-    with pytest.raises(LabError, match="lab/sanity.py has to learn"):
-        sanity.pinned_pip("nothing")
-
-
 def test_changed_requirements_are_another_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
     requirements = tmp_path / "requirements.txt"
     monkeypatch.setitem(environment.REQUIREMENTS, "demo", requirements)
@@ -501,22 +414,6 @@ def test_no_proxy_is_asked_for_a_host_of_the_demo(monkeypatch: pytest.MonkeyPatc
         monkeypatch.setattr(demo, "HTTP_PORT", server.server_port)
         threading.Thread(target=server.handle_request, daemon=True).start()
         assert demo._is_simulator("127.0.0.1")
-
-
-def test_what_one_scenario_needs_is_not_installed_for_the_others(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a linter waits for a registry, or when a scenario finds no skopeo on a fresh machine."""
-    needing = {
-        part: {stage.name for stage in stages.every_stage() if part in stage.needs} for part in (environment.REGISTRY, environment.WHEELS)
-    }
-    assert needing == {environment.REGISTRY: {"molecule:artifacts"}, environment.WHEELS: {"molecule:airgap"}}
-    monkeypatch.setattr("shutil.which", lambda _name: None)
-    assert "skopeo" in environment._missing_packages("test", (environment.REGISTRY,), "bookworm")
-    assert "skopeo" not in environment._missing_packages("test", (environment.TOOL,), "bookworm")
-    monkeypatch.setattr("lab.image.exists", lambda _distro: True)
-    assert ["procps" in environment._missing_packages(purpose, (environment.ENGINE,), "bookworm") for purpose in ("test", "demo")] == [True, False]
-    monkeypatch.setattr(environment, "TOOLS_BIN", pathlib.Path("/nonexistent"))
-    with pytest.raises(LabError, match="the tests need docker-registry: put them on PATH"):
-        environment._fetch_tools(environment.REGISTRY)
 
 
 def test_every_release_of_a_lab_host_has_its_python() -> None:

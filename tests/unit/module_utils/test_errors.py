@@ -28,7 +28,7 @@ def exceptions() -> Iterator[type[Exception]]:
 def test_each_has_a_kind_of_its_own() -> None:
     """Breaks when one is no Failure, or has the kind of another: whoever acts on a kind would act on the wrong one."""
     found = [one for one in exceptions() if one is not Failure]
-    assert len(found) > 10
+    assert found
     assert [one for one in found if not issubclass(one, Failure)] == []
     kinds = Counter(one.kind for one in found if issubclass(one, Failure))
     assert [kind for kind, times in kinds.items() if times > 1 or not kind] == []

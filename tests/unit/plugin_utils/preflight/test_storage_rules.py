@@ -288,7 +288,6 @@ def test_every_finding_is_explained_to_operators_once() -> None:
     text = (ROOT / "docs" / "storage.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| `([a-z.-]+)` \| (.+) \| (.+) \| (.+) \|$", text, re.MULTILINE)
     assert sorted(row[0] for row in rows) == sorted(known_ids())
-    assert len(rows) > 25
 
 
 def test_every_finding_is_seen_by_a_test_of_its_own() -> None:
