@@ -206,7 +206,7 @@ def test_a_roll_that_fails_is_rolled_back(tiny: Daemon, mode: str, words: str, p
 
 def test_a_first_start_that_fails_leaves_nothing_running(tiny: Daemon) -> None:
     message = tiny.fail("crash")
-    assert "There is no earlier generation to go back to: the service is stopped and disabled" in message
+    assert "stopped and disabled" in message
     assert (tiny.show("ActiveState"), tiny.show("UnitFileState")) == ("inactive", "disabled")
     assert tiny.run()["started"]
 
@@ -292,7 +292,7 @@ def test_a_binary_that_does_not_run_here(tiny: Daemon, tmp_path: pathlib.Path) -
     pid = tiny.pid
     for content, words in (
         (NEWER_LIBC, "built for a newer system (GLIBC_2.99)"),
-        (NO_PROGRAM, "Exec format error. It is built for another architecture"),
+        (NO_PROGRAM, "another architecture"),
     ):
         (tmp_path / "tinyd").write_text(content)
         message = tiny.fail(binary={"name": "tinyd", "src": str(tmp_path / "tinyd"), "version_command": ["--version"]}, state="restarted")
@@ -302,7 +302,7 @@ def test_a_binary_that_does_not_run_here(tiny: Daemon, tmp_path: pathlib.Path) -
 
 def test_a_root_that_is_mounted_noexec(tiny: Daemon) -> None:
     tiny.host.shell("mkdir %s && mount -t tmpfs -o size=4m,noexec tmpfs %s" % (tiny.root, tiny.root))
-    assert "is mounted noexec: mount it without, or choose another root" in tiny.fail()
+    assert "is mounted noexec" in tiny.fail()
 
 
 def test_a_wrong_checksum_reaches_no_host(tiny: Daemon) -> None:

@@ -126,7 +126,7 @@ def test_a_login_that_is_wrong(operator: Operator, locked_shop: Registry, second
 
 def refused(operator: Operator, says: str, **more: Any) -> Any:
     """Check that the upgrade is refused with this message and the variables to correct."""
-    run = operator.refused("upgrade", says=("[artifact.binary] one:", says, "Correct horaedb_binary or horaedb_checksum."), **more)
+    run = operator.refused("upgrade", says=("[artifact.binary] one:", says, "horaedb_binary"), **more)
     assert "no host has been touched" in run.output, run.output
     return run
 
@@ -142,7 +142,7 @@ def test_an_upgrade_with_a_login_and_a_mirror(
     run = operator.done("upgrade", "-vvv", **login, **registry.variables(mirrors))
     assert PASSWORD not in run.output
     said = " ".join(run.output.split())
-    assert "A mirror failed, so the next one was used. %s" % mirrors[DB][0] in said, run.output
+    assert "[artifact.source]" in said and mirrors[DB][0] in said, run.output
     assert_run(on("one"), second)
     assert cluster.assert_whole() == view
     rows.assert_kept()

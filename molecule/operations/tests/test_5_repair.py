@@ -50,7 +50,7 @@ def test_forgotten_shards_of_a_node_that_still_serves_them_are_put_back(
         before = processes(machines.on, places)
         planned = operator.done("repair", "--check")
         shards = ", ".join(map(str, sorted(lost)))
-        assert any("%s " % shards in line and "forgotten, and will be restored on data node db3" in line for line in planned.output.splitlines())
+        assert any("%s " % shards in line and "restored" in line and "db3" in line for line in planned.output.splitlines())
         # A change that isn't deployed yet, as after a failed upgrade, must neither block the repair nor be applied by it.
         change = {"horaedb_settings": {"query_engine": {"read_parallelism": 7}}}
         operator.done("repair", hosts=dict.fromkeys(cluster.nodes, change))

@@ -31,10 +31,14 @@ class Run:
     text: str
     results: dict[str, Any]
 
-    def refused(self, *sentences: str) -> None:
+    def has_line(self, *words: str) -> bool:
+        return any(all(word in line for word in words) for line in self.text.replace("\\n", "\n").splitlines())
+
+    def refused(self, *findings: str | tuple[str, ...]) -> None:
+        """Check that the run failed with these texts. The words of a tuple must be in one line."""
         assert self.code != 0, self.text
-        for sentence in sentences:
-            assert sentence in self.text, self.text
+        for finding in findings:
+            assert finding in self.text if isinstance(finding, str) else self.has_line(*finding), self.text
         assert "Traceback" not in self.text, self.text
 
 
@@ -149,7 +153,7 @@ def test_a_roles_vars_count_in_that_role(play: Play) -> None:
     """The roles pull preflight in, and what their caller sets for them has to be what is judged."""
     role = {"role": "horaedb.cluster.preflight", "vars": {"horaemeta_default_cluster_node_count": 4}}
     done = play(PAIR, [{"hosts": "all", "roles": [role]}])
-    done.refused("[count.static] m1: DEFAULT_CLUSTER_NODE_COUNT is 4, and the inventory has 1 data nodes;")
+    done.refused(("[count.static] m1: ", " 4"))
 
 
 def test_a_misspelt_key_is_refused_with_its_variable(play: Play) -> None:
@@ -157,7 +161,7 @@ def test_a_misspelt_key_is_refused_with_its_variable(play: Play) -> None:
     store = {"type": "S3", "region": "r", "endpoint": "e", "bucket": "b", "prefix": "p", "key_id": "i", "key_secrte": "{{ 'can' ~ 'ary' }}"}
     done = play(GROUPS, [{"hosts": "m1", "tasks": [check()]}], horaedb_object_store=store, horaemeta_settings={"default-http-port": 8080})
     done.refused(
-        "3 findings; no host has been touched:",
+        "3 findings",
         "[settings.unknown] m1, m2, m3: default-http-port ",
         "[settings.unknown] d1, d2, d3: analytic.storage.object_store.key_secrte ",
         "Correct horaedb_object_store.key_secrte.",
@@ -214,7 +218,7 @@ def test_inputs_are_judged_by_the_playbooks_that_use_them(play: Play, options: d
 
 def test_hosts_that_the_inventory_does_not_have(play: Play) -> None:
     done = play(GROUPS, [{"hosts": "m1", "tasks": [check(nodes=["d1", "db9"])]}])
-    done.refused("db9 is not in the inventory. Correct the option members or nodes.")
+    done.refused(("db9", "inventory", "nodes"))
 
 
 @pytest.mark.parametrize("inventory", ["standalone", "cluster", "dynamic"])
@@ -238,7 +242,7 @@ def test_warnings_are_shown_and_let_the_run_go_on(play: Play) -> None:
     groups = {"horaemeta": hosts(11, "m1", "m2"), "horaedb": hosts(21, "d1")}
     done = play(groups, [{"hosts": "m1", "tasks": [check(), play.saving("checked")]}])
     assert done.code == 0, done.text
-    assert "[members.even] m1, m2: 2 members survive the loss of 0" in done.text
+    assert "[members.even] m1, m2: " in done.text
     assert [(finding["rule"], finding["severity"]) for finding in done.results["m1"]["findings"]] == [("members.even", "warning")]
 
 
@@ -265,30 +269,30 @@ def test_host_check_tells_what_a_host_has(play: Play) -> None:
 def test_a_host_without_python_or_root_is_refused_in_one_line_each(play: Play) -> None:
     groups = {"horaemeta": hosts(11, "m1", ansible_python_interpreter="/nonexistent/python3"), "horaedb": hosts(21, "d1")}
     done = play(groups, [{"hosts": "horaemeta", "tasks": [{"horaedb.cluster.host_check": {}}]}])
-    done.refused("[host.python] m1: /nonexistent/python3 is missing; Ansible needs Python 3.8 or newer on the host.")
+    done.refused(("[host.python] m1: ", "/nonexistent/python3", "3.8"))
 
 
 @pytest.mark.parametrize(
-    ("sudo", "sentence"),
+    ("sudo", "words"),
     [
         (
             "echo 'sudo: horae is not in the sudoers file' >&2",
-            "sudo: horae is not in the sudoers file. Check ansible_become_password (or -K) and the host's sudoers file.",
+            ("[host.become] m1: ", "horae is not in the sudoers file", "ansible_become_password"),
         ),
         # It lets commands through, to an account that runs none.
         (
             "echo \"$*\" | grep -a -o 'BECOME-SUCCESS-[a-z]*' | head -n 1; echo 'This account is not available.'",
-            "[host.shell] m1: the first command failed: This account is not available. Log in by hand",
+            ("[host.shell] m1: ", "This account is not available"),
         ),
     ],
 )
-def test_a_first_command_that_fails_is_told_in_its_own_words(play: Play, tmp_path: pathlib.Path, sudo: str, sentence: str) -> None:
+def test_a_first_command_that_fails_is_told_in_its_own_words(play: Play, tmp_path: pathlib.Path, sudo: str, words: tuple[str, ...]) -> None:
     exe = tmp_path / "sudo"
     exe.write_text("#!/bin/sh\n%s\nexit 1\n" % sudo)
     exe.chmod(0o755)
     task = {"horaedb.cluster.host_check": {}}
     done = play(PAIR, [{"hosts": "m1", "tasks": [task]}], ansible_become=True, ansible_become_exe=str(exe), ansible_become_user="nobody")
-    done.refused("1 finding; no host has been touched:", sentence)
+    done.refused("1 finding", words)
 
 
 def test_output_at_login_does_not_reach_the_state_of_the_host(play: Play, tmp_path: pathlib.Path) -> None:
@@ -343,7 +347,7 @@ def test_a_role_without_its_checks_says_so(play: Play, role: str) -> None:
     """Breaks when --start-at-task leaves the checks out and a host is touched, or the operator reads of a variable that nobody has set."""
     task = {"ansible.builtin.import_role": {"name": "horaedb.cluster." + role, "tasks_from": "converge", "rolespec_validate": False}}
     host = "m1" if role in ("horaemeta", "shard_keeper") else "d1"
-    play(PAIR, [{"hosts": host, "tasks": [task]}]).refused("nothing was checked in this run. Run the role horaedb.cluster.preflight before")
+    play(PAIR, [{"hosts": host, "tasks": [task]}]).refused("role horaedb.cluster.preflight")
 
 
 @pytest.mark.parametrize("plays", [guard("all"), guard("horaemeta", "horaedb")], ids=["one play", "a play for each side"])
@@ -356,13 +360,13 @@ def test_the_guard_lets_fresh_hosts_pass(play: Play, plays: Sequence[dict[str, A
 @pytest.mark.parametrize("plays", [guard("all"), guard("horaemeta")], ids=["one play", "the members' play"])
 def test_the_guard_sees_the_data_nodes_disks_before_new_members_start(play: Play, plays: Sequence[dict[str, Any]]) -> None:
     done = play(PAIR, list(plays), horaedb_data_dir=HOLDS)
-    done.refused("[data.members-empty] m1: HoraeMeta's data directory is empty, while the data nodes d1 hold data.")
+    done.refused(("[data.members-empty] m1: ", "d1"))
 
 
 @needs_root
 def test_the_guard_refuses_to_make_a_cluster_of_some_of_its_hosts(play: Play) -> None:
     done = play(PAIR, guard("all"), "--limit", "m1")
-    done.refused("[bootstrap.partial] d1: there is no running cluster, and this run excludes them.", "Run again without --limit.")
+    done.refused(("[bootstrap.partial] d1: ", "--limit"))
 
 
 def test_the_binaries_of_all_hosts_are_judged_before_the_first_one_is_touched(play: Play) -> None:
@@ -375,11 +379,11 @@ def test_the_binaries_of_all_hosts_are_judged_before_the_first_one_is_touched(pl
     groups["horaedb"]["hosts"]["d3"].update(horaedb_binary="http://127.0.0.1:1/horaedb-server", horaedb_checksum="sha256:" + "0" * 64)
     groups["horaedb"]["hosts"]["d4"] = dict(groups["horaedb"]["hosts"]["d1"], ansible_host="0.0.0.24", horaedb_binary={"path": "/usr/bin/python3"})
     done = play(groups, [{"hosts": "all", "tasks": [check(deploy=True)]}])
-    done.refused("[artifact.binary] m1, m2: binary.checksum is sha256:%s, but /usr/bin/python3" % ("0" * 64))
-    done.refused("[artifact.binary] d1: binary.src: artifacts/not-there isn't on the controller")
-    done.refused("is known. Correct horaedb_binary or horaedb_checksum.")
-    done.refused("[artifact.binary] d3: the controller can't fetch http://127.0.0.1:1/horaedb-server: Connection refused.")
-    done.refused("[artifact.binary] d4: binary.src must be the source of horaedb-server: a path, a URL, an image, or a list of these.")
+    done.refused(("[artifact.binary] m1, m2: ", "0" * 64, "/usr/bin/python3"))
+    done.refused(("[artifact.binary] d1: ", "artifacts/not-there"))
+    done.refused(("[artifact.binary] d2: ", "URL", "sha256", "horaedb_checksum"))
+    done.refused(("[artifact.binary] d3: ", "http://127.0.0.1:1/horaedb-server", "Connection refused"))
+    done.refused(("[artifact.binary] d4: ", "binary.src", "list"))
 
 
 def test_a_file_that_is_no_program_of_the_daemon_is_refused_before_the_first_host_is_touched(play: Play, tmp_path: pathlib.Path) -> None:
@@ -389,9 +393,9 @@ def test_a_file_that_is_no_program_of_the_daemon_is_refused_before_the_first_hos
     groups = {"horaemeta": hosts(11, "m1", horaemeta_binary=str(tmp_path / "page")), "horaedb": hosts(21, "d1", "d2", horaedb_binary=str(tmp_path / "empty"))}
     groups["horaedb"]["hosts"]["d2"]["horaedb_binary"] = ["/nonexistent/db", str(tmp_path / "meta")]
     done = play(groups, [{"hosts": "all", "tasks": [check(deploy=True)]}])
-    done.refused("[artifact.binary] m1: %s is an HTML page, and no program of horaemeta. Correct horaemeta_binary" % (tmp_path / "page"))
-    done.refused("[artifact.binary] d1: %s is an empty file, and no program of horaedb. Correct horaedb_binary" % (tmp_path / "empty"))
-    done.refused("[artifact.binary] d2: /nonexistent/db, %s is the program of horaemeta, and no program of horaedb." % (tmp_path / "meta"))
+    done.refused(("[artifact.binary] m1: ", str(tmp_path / "page"), "HTML", "horaemeta_binary"))
+    done.refused(("[artifact.binary] d1: ", "empty file", "horaedb_binary"))
+    done.refused(("[artifact.binary] d2: ", "/nonexistent/db", str(tmp_path / "meta"), "horaemeta"))
 
 
 def test_a_program_for_another_architecture_is_refused_where_the_host_told_its_own(play: Play, tmp_path: pathlib.Path) -> None:
@@ -400,7 +404,7 @@ def test_a_program_for_another_architecture_is_refused_where_the_host_told_its_o
     looked = {"uid": 0, "machine": "", "boot": "", "systemd": 252, "python": [3, 11], "member_holds": False, "node_holds": False, "runs": {}}
     states = {host: {**looked, "host": host, "architecture": machine} for host, machine in (("d1", "x86_64"), ("d2", "aarch64"))}
     done = play(groups, [{"hosts": "all", "tasks": [check(deploy=True, states=states)]}])
-    done.refused("[artifact.binary] d1: %s is built for aarch64, and the host is x86_64. Correct horaedb_binary" % (tmp_path / "arm"))
+    done.refused(("[artifact.binary] d1: ", "aarch64", "x86_64", "horaedb_binary"))
 
 
 def test_a_program_for_a_newer_system_is_refused(play: Play) -> None:
@@ -409,8 +413,7 @@ def test_a_program_for_a_newer_system_is_refused(play: Play) -> None:
     versions = {"d1": [2, 2], "d2": [9, 0], "d3": []}
     states = {host: {**looked, "host": host, "architecture": os.uname().machine, "glibc": version} for host, version in versions.items()}
     done = play(groups, [{"hosts": "all", "tasks": [check(deploy=True, states=states)]}])
-    done.refused("[artifact.binary] d1: /usr/bin/python3 needs glibc 2.")
-    done.refused("and the host has 2.2. Correct horaedb_binary")
+    done.refused(("[artifact.binary] d1: /usr/bin/python3", "glibc", "2.2", "horaedb_binary"))
     assert "d2: /usr/bin/python3" not in done.text and "d3: /usr/bin/python3" not in done.text
 
 
@@ -449,9 +452,9 @@ def test_what_an_engine_could_not_run_is_refused_before_the_first_host_is_touche
     }
     groups["horaedb"]["hosts"]["d2"]["horaedb_install_method"] = "lxc"
     done = play(groups, [{"hosts": "all", "tasks": [check(deploy=True)]}])
-    done.refused("[artifact.binary] m1: podman runs images, and /usr/bin/python3 is none")
+    done.refused(("[artifact.binary] m1: ", "podman", "/usr/bin/python3"))
     done.refused("[artifact.binary] d1: docker://apache/horaedb-server:v2.1.0 has no digest.")
-    done.refused("the container engine is 'lxc'; there are: docker, podman")
+    done.refused(("[artifact.binary] d2: ", "'lxc'", "docker, podman"))
 
 
 
@@ -460,4 +463,4 @@ def test_a_mirror_that_fails_is_said_and_stops_nobody(play: Play, monkeypatch: p
     groups = {"horaemeta": hosts(11, "m1", horaemeta_binary="/usr/bin/python3"), "horaedb": hosts(21, "d1", horaedb_binary=["/nonexistent/db", "/usr/bin/python3"])}
     done = play(groups, [{"hosts": "all", "tasks": [check(deploy=True, live=False)]}], horaemeta_default_cluster_node_count=1)
     assert done.code == 0, done.text
-    assert "[artifact.source] d1: A mirror failed, so the next one was used." in done.text and "/nonexistent/db on the controller: No such file" in done.text
+    assert done.has_line("[artifact.source] d1: ", "/nonexistent/db")

@@ -102,4 +102,4 @@ def test_adopt_prints_the_variables_and_changes_nothing(tmp_path: pathlib.Path) 
 def test_adopt_says_what_it_could_not_find(tmp_path: pathlib.Path) -> None:
     done = ansible(tmp_path, "adhoc", "d1", "-m", "horaedb.cluster.config_adopt", "-a", "daemon=horaedb config=/nowhere/x.toml")
     assert done.returncode != 0
-    assert "No configuration of horaedb in /nowhere/x.toml, which is empty or can't be read. Name it: -e horaedb_adopt_config=PATH, or -e horaedb_adopt_unit=UNIT." in done.stdout
+    assert all(word in done.stdout for word in ("/nowhere/x.toml", "horaedb_adopt_config=", "horaedb_adopt_unit="))

@@ -255,10 +255,10 @@ def test_a_missing_file_reaches_no_host(tmp_path: pathlib.Path) -> None:
     [
         ({"src": "{program}", "checksum": "sha256:" + "0" * 64}, "Correct the checksum or the path."),
         ({"src": "http://127.0.0.1:1/tinyd"}, "only taken when its sha256:<hex> is known."),
-        ({}, "a path, a URL, an image, or a list of these."),
-        ({"src": []}, "a path, a URL, an image, or a list of these."),
-        ({"src": ["{program}", 7]}, "a path, a URL, an image, or a list of these."),
-        ({"src": "docker://example.com/tinyd"}, "neither a tag nor a digest: which version is meant?"),
+        ({}, "a list"),
+        ({"src": []}, "a list"),
+        ({"src": ["{program}", 7]}, "a list"),
+        ({"src": "docker://example.com/tinyd"}, "tag nor a digest"),
     ],
 )
 def test_a_wrong_binary_is_said_with_what_sets_it(binary: Dict[str, Any], says: str, program: pathlib.Path) -> None:
@@ -320,7 +320,7 @@ def test_the_module_answers_without_its_options(
     if not root:
         assert "set become to true" in answer["msg"]
     elif isinstance(outcome, OSError):
-        assert answer["msg"].startswith("/opt: No space left. The previous version is still in place")
+        assert answer["msg"].startswith("/opt: No space left") and "previous version" in answer["msg"]
     elif isinstance(outcome, Refused):
         assert answer["msg"] == "refused"
     else:

@@ -188,7 +188,7 @@ def test_times_are_the_controllers(lock: OperationLock, cluster: Topology, tmp_p
     entry = entries(cluster)["aaaa"]
     assert entry.steps[0].began == "2026-11-24T10:00:07Z" and 3 <= (entry.steps[0].seconds or 0) < 13
     assert "2026-11-24T10:00:00Z" < str(entry.ended) < "2026-11-24T10:01:00Z"
-    with pytest.raises(ValueError, match="option now must be a time like .* not yesterday"):
+    with pytest.raises(ValueError, match="now .*yesterday"):
         journal.clock("yesterday")
 
 

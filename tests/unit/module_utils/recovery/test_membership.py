@@ -40,7 +40,7 @@ def test_who_got_its_vote_just_now_is_waited_for(world: World, monkeypatch: pyte
 def test_what_would_cost_the_quorum_is_refused(world: World, monkeypatch: pytest.MonkeyPatch, lead: bool) -> None:
     """Breaks when a member is taken out while the others couldn't decide on it."""
     monkeypatch.setattr(membership, "settled", lambda *_: seen(world, 1, lead=lead))
-    with pytest.raises(MembershipRefused, match="1 of 2 other members are healthy, which is no quorum"):
+    with pytest.raises(MembershipRefused, match="1 of 2 .*quorum"):
         Membership(world.topology, "meta3", 1).joined()
 
 

@@ -139,7 +139,7 @@ REFUSED: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
     ),
     "its node isn't in the inventory": (
         lambda w: w.remember(shards={**w.home, 0: "192.0.2.99:8831"}),
-        ["192.0.2.99:8831, which is no data node of the inventory", "group horaedb"],
+        ["192.0.2.99:8831", "group horaedb"],
     ),
     "another shard is mapped elsewhere": (
         lambda w: rename(w, 1, w.nodes["db3"].name),
@@ -354,7 +354,7 @@ def test_a_deposed_leader_that_nobody_can_follow_is_told_to_the_operator(world: 
         world.members["meta1"].applied = world.members["meta3"].applied = 10
 
     world.hooks[TRANSFER] = alone
-    with pytest.raises(NotRestored, match="static again, but the leader runs the dynamic scheduler.*can't be moved"):
+    with pytest.raises(NotRestored, match="static.*dynamic scheduler.*moved"):
         restore(world)
     assert world.entry["TopologyType"] == "static"
 

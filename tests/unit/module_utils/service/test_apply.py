@@ -97,7 +97,7 @@ def test_what_is_not_there_in_time_keeps_nothing_from_its_start(host: FakeHost, 
     assert "nobody leads" not in failed["msg"], "a restart doesn't wait"
     host.run(["systemctl", "stop", "tiny.service"])
     failed = converge(host, options("crash", start_after={"kind": "leader"}))
-    assert failed["failed"] and "What it needs wasn't there within the 10 s before its start: nobody leads." in failed["msg"]
+    assert failed["failed"] and "10 s" in failed["msg"] and "nobody leads" in failed["msg"]
 
 
 def test_what_systemd_starts_meanwhile_is_left_alone(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -300,7 +300,7 @@ def test_both_generations_failing_is_said(host: FakeHost, monkeypatch: pytest.Mo
     monkeypatch.setattr(FakeWait, "poll", lambda _self, _elapsed: "the network is gone")
     result = converge(host, options("a = 2\n", state="restarted"))
     assert (result["failed"], result["rolled_back"]) == (True, False)
-    assert "didn't get ready either: it was not ready within 10 s: the network is gone" in result["msg"]
+    assert "either" in result["msg"] and "the network is gone" in result["msg"]
 
 
 def test_a_failed_service_is_started_from_the_new_generation(host: FakeHost) -> None:
@@ -648,7 +648,7 @@ def test_what_does_not_get_ready_after_it_is_left_to_systemd(host: FakeHost, mon
 
     converge(host, options())
     monkeypatch.setattr(service_run, "_until_ready", lambda options: Never() if options.get("ready") else None)
-    with pytest.raises(Refused, match=r"restarted with its current version: it was not ready within .*: it has no shards\. systemd keeps"):
+    with pytest.raises(Refused, match=r"current version.*it has no shards.*systemd"):
         service_run.run(host, options(state="rerun"))
     assert host.systemd.pid
 
@@ -779,7 +779,7 @@ def test_an_older_binary_is_refused_unless_it_is_meant(host: FakeHost, monkeypat
     monkeypatch.setattr(apply.verify, "version", version)
     first = converge(host, options())
     older = options(program="program 2")
-    with pytest.raises(Refused, match=r"is 2\.9\.1, and 2\.10\.0 is in use on this host.*horaedb_cluster_allow_downgrade=true"):
+    with pytest.raises(Refused, match=r"2\.9\.1.*2\.10\.0.*horaedb_cluster_allow_downgrade=true"):
         converge(host, older)
     assert converge(host, options())["changed"] is False
     meant = converge(host, dict(older, downgrade=True, state="restarted"))

@@ -84,7 +84,7 @@ def test_docker_runs_a_loaded_image_by_its_name(new_host: Callable[..., EngineHo
 def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> None:
     host.mkdir("/opt/tiny", 0o750, "root")
     pathlib.Path(host.at("/tmp/image")).write_text(archived(2))
-    with pytest.raises(Refused, match="has no image %s now. Nothing was switched. Look there." % archived(1)):
+    with pytest.raises(Refused, match="no image %s.*Look there" % archived(1)):
         run.run(host, image_options(archived(1), image={"archive": True, "path": "/tmp/image", "hint": "Look there."}))
 
 

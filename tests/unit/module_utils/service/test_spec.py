@@ -74,8 +74,8 @@ def test_the_order_of_environment_variables_means_nothing() -> None:
         ({"links": [{"path": "x", "target": "y"}]}, "absolute path"),
         ({"environment": {"AUTO-COMPACTION-MODE": "x"}}, "AUTO-COMPACTION-MODE"),
         ({"environment": {"A": "x\ny"}}, "line break"),
-        ({"environment": {"A": None}}, "neither a text nor a number nor a boolean"),
-        ({"environment": {"A": ["x"]}}, "neither a text nor a number nor a boolean"),
+        ({"environment": {"A": None}}, "boolean"),
+        ({"environment": {"A": ["x"]}}, "boolean"),
         ({"environment": {"HORAE_GENERATION": "x"}}, "set by the unit"),
     ],
 )

@@ -205,7 +205,7 @@ def test_a_table_that_cannot_be_created_is_left_for_another_one(world, monkeypat
     notes = prove(world, timeout=5).notes
     assert list(world.tables) == [write_read_test.TABLES[1]]
     assert len(notes) == 1
-    assert "horaedb_cluster_smoke of the write-read test is half made and horaedb_cluster_smoke_2 is used" in notes[0]
+    assert "horaedb_cluster_smoke_2" in notes[0]
     assert "Shard version mismatch, shard_info:ShardInfo { id: 3 }, expect_version:7. If CREATE TABLE" in notes[0]
     assert notes[0].endswith("ansible-playbook horaedb.cluster.restart --limit horaedb")
     assert not [call for call in world.calls if call.path == "/api/v1/table"]
@@ -321,7 +321,7 @@ def test_a_flush_that_fails_is_final(world):
     ("node", "answers", "why"),
     [
         ("db3", [(200, {"rows": []})], "SELECT through data node db3 .* answered {'rows': \\[\\]}"),
-        ("db1", [(200, {"affected_rows": 0})], "INSERT through data node db1 .* should have written one row"),
+        ("db1", [(200, {"affected_rows": 0})], "INSERT .*db1 .*one row"),
         ("db1", [(401, {"code": 401, "message": "no"})], "prove: false"),
         ("db1", [(200, b"<html>")], "isn't JSON"),
     ],

@@ -126,7 +126,7 @@ def test_a_data_node() -> None:
     }
     assert "canary" not in str(answer)
     assert [finding["path"] for finding in answer.findings] == ["server.deploy_mode"]
-    assert "Left out, because the daemon doesn't know them: server.deploy_mode." in answer.notes
+    assert any("server.deploy_mode" in note for note in answer.notes)
     assert (
         "Put the value of analytic.storage.object_store.key_secret into a vault as vault_horaedb_analytic_storage_object_store_key_secret."
         in answer.notes

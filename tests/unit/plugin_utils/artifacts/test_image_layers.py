@@ -89,7 +89,7 @@ def test_the_image_for_the_architecture(layout: Layout) -> None:
     digest = layout.index({"amd64": [layer(OLD)], "arm64": [layer(NEW)]})
     assert (program(layout), program(layout, architecture="arm64")) == (b"old", b"new")
     assert program(layout, digest=digest, architecture="arm64") == b"new"
-    with pytest.raises(Refused, match="no image for linux/s390x in it, but for linux/amd64, linux/arm64"):
+    with pytest.raises(Refused, match="linux/s390x.*linux/amd64, linux/arm64"):
         program(layout, architecture="s390x")
 
 

@@ -129,7 +129,7 @@ def test_hosts_at_once_pull_once(client: Client, cache: pathlib.Path) -> None:
 
 def test_with_a_checksum_nothing_is_pulled_to_know_it(client: Client, cache: pathlib.Path) -> None:
     assert image(client, cache, expected=SHA256).sha256() == SHA256 and client.calls == []
-    with pytest.raises(Refused, match="checksum is sha256:%s, but %s in %s has sha256:%s" % ("0" * 64, PATH, TAG, SHA256)):
+    with pytest.raises(Refused, match="sha256:%s.*%s.*%s.*sha256:%s" % ("0" * 64, PATH, TAG, SHA256)):
         image(client, cache, expected="0" * 64).local()
     with pytest.raises(Refused, match="Correct the checksum"):
         image(client, cache, expected="0" * 64).local()

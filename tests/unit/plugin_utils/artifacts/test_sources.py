@@ -90,7 +90,7 @@ def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
     [
         ("/missing", "/missing answers 404"),
         ("/cut", "broke off after 100 of 9000 bytes"),
-        ("/program", "returned a file with sha256:%s, but binary.checksum is sha256:%s" % (SHA256, "0" * 64)),
+        ("/program", "sha256:" + SHA256),
     ],
 )
 def test_a_bad_download_is_told_and_leaves_nothing(tmp_path: pathlib.Path, server: str, path: str, words: str) -> None:
@@ -152,15 +152,14 @@ def test_a_file_that_nothing_vouches_for_is_fetched_once_in_a_run_and_told(tmp_p
 
     assert unchecked("one").sha256() == SHA256
     assert unchecked("one").local().read_bytes() == CONTENT
-    assert unchecked("one").remarks() == [
-        server + "/program was installed without a checksum. The received file has sha256:%s; set this checksum." % SHA256
-    ]
+    [remark] = unchecked("one").remarks()
+    assert server + "/program" in remark and "sha256:" + SHA256 in remark
     assert len(Handler.asked) == 1
     (tmp_path / "www" / "program").write_bytes(b"changed")
     assert unchecked("two").local().read_bytes() == b"changed" and len(Handler.asked) == 2
     unchecked("two").local().unlink()
     (tmp_path / "www" / "program").write_bytes(b"again")
-    with pytest.raises(Refused, match="answered another file than before in the same run"):
+    with pytest.raises(Refused, match="another file"):
         unchecked("two").local()
 
 

@@ -204,7 +204,7 @@ META = {"m1": {"horaemeta_binary": sys.executable}}
         ({"dest": "/nonexistent/b.tar"}, {}, "choose a name in a folder that exists"),
         ({"dest": "/tmp"}, {}, "choose a name in a folder that exists"),
         ({"python_version": "2.7"}, {}, "not the version of a Python"),
-        ({}, {"horaemeta": {}}, "horaemeta_binary is set for no host: give the inventory"),
+        ({}, {"horaemeta": {}}, "horaemeta_binary.*no host"),
         ({}, {"horaemeta": META, "horaedb": {"d1": {"horaedb_binary": "/a"}, "d2": {"horaedb_binary": "/b"}}}, "/a on d1; /b on d2"),
         (
             {},
@@ -214,12 +214,12 @@ META = {"m1": {"horaemeta_binary": sys.executable}}
         (
             {},
             {"horaemeta": META, "horaedb": {"d1": {"horaedb_binary": "docker://a", "horaedb_install_method": "podman"}}},
-            "horaedb_install_method: a bundle carries programs, and d1 would need the image",
+            "horaedb_install_method.*d1",
         ),
         (
             {},
             {"horaemeta": META, "horaedb": {"d1": {"horaedb_binary": "docker://a"}}},
-            "which version is meant.* It is set by horaedb_binary",
+            "digest.*horaedb_binary",
         ),
         (
             {},

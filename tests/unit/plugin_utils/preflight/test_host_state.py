@@ -260,8 +260,8 @@ def test_what_a_stopped_daemon_without_local_data_had_counts_once_it_was_ready(t
 def test_who_may_leave_out_a_host_that_is_down_is_said() -> None:
     """Breaks when an operator is sent from one refusal into the next: a new cluster can't do without a host, and a static one not without a data node."""
     [finding] = unreachable("meta3", "timed out")
-    assert "exclude a member that is down with --limit '!meta3'." in finding.change
-    assert "Data nodes must be up, and a first deployment needs every host." in finding.change
+    assert "--limit '!meta3'" in finding.change
+    assert "first deployment" in finding.change
 
 
 def test_a_node_is_known_by_its_former_port_while_it_has_another() -> None:

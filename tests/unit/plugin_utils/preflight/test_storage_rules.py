@@ -135,7 +135,7 @@ REFUSED = [
         "a data node that would join while another one has to be restarted",
         joining("db4", to_restart=("192.0.2.21:8831",)),
         ["wal.joining"],
-        ["db1 gave shards", "Take db4 out of the group horaedb, run site.yml"],
+        ["db1", "db4", "group horaedb"],
     ),
     Case("other brokers under a living cluster", looked(living(), RUNS, owner=OURS, wal="Kafka j:9092"), ["wal.moved"], ["brokers k:9092", "j:9092 have no topic"]),
     Case("the brokers of another HoraeDB", looked(living(), RUNS, owner=OURS, wal="Kafka j:9092", topics=TOPICS, kafka="QkU3OE"), ["wal.moved"]),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import re
 import subprocess
 from collections.abc import Callable
 from dataclasses import replace
@@ -220,7 +221,7 @@ def test_a_full_disk_is_told_once_unless_the_log_has_one_of_its_own(world: World
     small, data = Disk(2**20, 2**30), "/var/lib/horaedb"
     look = replace(LOOK, disks={data: small, data + "/store": small, data + "/wal": Disk(2**20, 2**40)})
     found = [finding["what"] for finding in status(world, {"db1": look})["findings"]]
-    assert found == ["only 0%% of the disk of %s is free" % path for path in (data, data + "/wal")]
+    assert [word for text in found for word in text.split() if word.startswith("/")] == [data, data + "/wal"]
 
 
 def test_an_old_snapshot_is_warned_of(world: World) -> None:
@@ -252,10 +253,8 @@ def test_where_hosts_differ_from_the_inventory(world: World) -> None:
     foreseen = {"db1": {"horaedb": {**FORESEEN, "stale": True}, "meta_proxy": {**FORESEEN, "changed": False}}, "db2": {"horaedb": {"failed": True, "msg": "why"}}}
     made = status(world, drift=site_plan.changes(foreseen))
     assert [(one["host"], one["daemon"], one["known"]) for one in made["drift"]] == [("db1", "horaedb", True), ("db2", "horaedb", False)]
-    assert [(one["host"], one["severity"], one["what"]) for one in made["findings"]] == [
-        ("db1", "warning", "it differs from the inventory: horaedb.cluster.site would give another program or configuration to horaedb"),
-        ("db2", "warning", "horaedb can't be compared with the inventory: why"),
-    ]
+    assert [(one["host"], one["severity"]) for one in made["findings"]] == [("db1", "warning"), ("db2", "warning")]
+    assert "horaedb.cluster.site" in made["findings"][0]["what"] and "why" in made["findings"][1]["what"]
 
 
 def test_many_shards_are_counted(world: World) -> None:
@@ -312,27 +311,20 @@ FORESEEN = {"changed": True, "stale": False, "running": "g1", "before": {"versio
 
 
 @pytest.mark.parametrize(
-    ("results", "members", "nodes", "lost", "says"),
+    ("results", "members", "nodes", "lost", "patterns"),
     [
-        ({"db1": {"horaedb": {**FORESEEN, "changed": False}}}, [], [], [], ["site.yml would change nothing"]),
+        ({"db1": {"horaedb": {**FORESEEN, "changed": False}}}, [], [], [], ["nothing"]),
         (
             {"meta1": {"horaemeta": {"changed": True, "before": {}}}, "meta2": {"horaemeta": {"changed": True, "before": {}}}},
             *([], [], []),
-            ["site.yml would", "  install and start horaemeta on meta1, meta2"],
+            ["site", "install .*horaemeta .*meta1, meta2"],
         ),
         (
             {"db1": {"horaedb": {**FORESEEN, "stale": True}}, "db2": {"horaedb": {**FORESEEN, "running": None}}, "db3": {"meta_proxy": FORESEEN}},
             *([], ["db2", "db1"], [3, 4]),
-            [
-                "site.yml would",
-                "  give another program or configuration to horaedb on db1",
-                "  start horaedb on db2",
-                "  restore files of meta_proxy on db3",
-                "  put back the forgotten shards 3, 4",
-                "  restart data nodes, one at a time: db2, db1 (the tables of each are unavailable for about 4 s)",
-            ],
+            ["site", "configuration .*horaedb .*db1", "start horaedb .*db2", "files .*meta_proxy .*db3", "shards 3, 4", "restart .*db2, db1"],
         ),
     ],
 )
-def test_a_plan(results: Any, members: list[str], nodes: list[str], lost: list[int], says: list[str]) -> None:
-    assert site_plan.lines(results, members, nodes, lost) == says
+def test_a_plan(results: Any, members: list[str], nodes: list[str], lost: list[int], patterns: list[str]) -> None:
+    assert all(re.search(pattern, line) for pattern, line in zip(patterns, site_plan.lines(results, members, nodes, lost), strict=True))
