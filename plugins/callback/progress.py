@@ -30,7 +30,7 @@ options:
       - name: HORAEDB_PROGRESS_EVERY
   missing:
     description:
-      - Seconds after which the cluster is checked because a task is still running. The callback then prints the problems that C(status.yml) finds.
+      - Seconds after which the cluster is checked because a task is still running. The callback then prints the problems that C(horaedb.cluster.status) finds.
         The check is repeated at this interval.
       - V(0) disables it.
     type: float
@@ -41,7 +41,7 @@ options:
     env:
       - name: HORAEDB_PROGRESS_MISSING
   support:
-    description: Whether to run support.yml if a host failed or was unreachable.
+    description: Whether to run C(horaedb.cluster.support) if a host failed or was unreachable.
     type: bool
     default: false
     ini:

@@ -57,7 +57,7 @@ def is_ours(topology: Topology, machines: Mapping[str, str], running: Mapping[st
 
 def described(found: Mapping[str, Any]) -> str:
     """Describe the mark's cluster for a message."""
-    members = ", ".join(sorted(found.get("members") or {})) or "members that it doesn't tell"
+    members = ", ".join(sorted(found.get("members") or {})) or "unknown members"
     return "cluster %s with %s" % (found.get("cluster"), members)
 
 

@@ -72,7 +72,7 @@ echo "  venv/bin/ansible-playbook -i INVENTORY -e @artifacts.yml horaedb.cluster
 README = """\
 # HoraeDB for a site without a network
 
-On the controller of the site, where this archive has been carried to:
+Copy this archive to the site's controller, and run there:
 
     tar -xf horaedb-bundle.tar
     horaedb-bundle/install.sh
@@ -80,8 +80,8 @@ On the controller of the site, where this archive has been carried to:
 
 `install.sh` first compares every file with SHA256SUMS. It needs Python %(python)s (set PYTHON when it isn't python3), and changes nothing
 outside of its folder.
-INVENTORY is that of the site; examples are in collections/ansible_collections/horaedb/cluster/inventories.
-artifacts.yml names the programs in artifacts/ with their checksums. packages.txt lists what the hosts need of their distribution.
+INVENTORY is the site's inventory; examples are in collections/ansible_collections/horaedb/cluster/inventories.
+artifacts.yml names the programs in artifacts/ with their checksums. packages.txt lists the packages that the hosts need.
 The other playbooks are called in the same way: horaedb.cluster.status, horaedb.cluster.upgrade, and so on.
 
 A newer bundle is unpacked over this one, and the same three commands upgrade the collection; the cluster is upgraded by horaedb.cluster.upgrade.

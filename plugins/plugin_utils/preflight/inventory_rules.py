@@ -107,5 +107,5 @@ def unknown_group(groups: Mapping[str, Sequence[str]], cluster: Mapping[str, str
                 yield (
                     outside,
                     "the group %s is none of this collection's." % name,
-                    "Did you mean %s? Correct it, or say %s_group=%s." % (named, ours, name),
+                    "Did you mean %s? Correct it, or set %s_group=%s." % (named, ours, name),
                 )

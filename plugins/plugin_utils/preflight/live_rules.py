@@ -149,8 +149,8 @@ def member_added(topology: Topology, seen: Observation, states: States) -> Fault
             yield (
                 (member.host,),
                 "%s is not a member of the running cluster (members: %s)." % (member.peer_url, ", ".join(sorted(urls))),
-                "replace_member.yml -e horaemeta_replace=%s has it join. Or take it out of the group horaemeta, or give it the address of the "
-                "member that it is." % member.host,
+                "Add it with horaedb.cluster.replace_member -e horaemeta_replace=%s. Or remove it from the group horaemeta, or correct its address "
+                "if it is an existing member." % member.host,
             )
 
 
@@ -163,7 +163,8 @@ def member_removed(topology: Topology, seen: Observation, states: States) -> Fau
                 (),
                 "the running cluster has a member %s at %s that isn't in the inventory."
                 % (listed.name or "without a name", ", ".join(listed.peer_urls)),
-                "Put it back into the group horaemeta, or have it leave: remove_member.yml -e horaemeta_remove=%s." % (listed.name or "%x" % listed.id),
+                "Put it back into the group horaemeta, or run horaedb.cluster.remove_member -e horaemeta_remove=%s."
+                % (listed.name or "%x" % listed.id),
             )
 
 
@@ -249,8 +250,8 @@ def members_lost(topology: Topology, seen: Observation, states: States) -> Fault
             hosts,
             "HoraeMeta's data directory is empty, while the data nodes %s hold data. A HoraeMeta that starts from nothing would overwrite it."
             % ", ".join(sorted(n.host for n in holding)),
-            "Restore HoraeMeta with restore.yml (docs/operations.md), which lists the snapshots that there are, or bring back the disk. If the data may "
-            "go, remove it by hand on the data nodes first.",
+            "Restore HoraeMeta with horaedb.cluster.restore (docs/operations.md), which lists the snapshots, or reattach the disk. If you don't need "
+            "the data, delete it on the data nodes first.",
         )
 
 

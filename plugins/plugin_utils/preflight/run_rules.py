@@ -73,7 +73,7 @@ def restore(topology: Topology, seen: Observation, run_hosts: Sequence[str]) -> 
             left_out,
             "a restore gives all members of the group horaemeta the same metadata, and these are left out of it.",
             "Take them out of the group for now. When their hosts are back, stop HoraeMeta there (systemctl disable --now horaemeta), and have them join "
-            "again: replace_member.yml -e horaemeta_replace=%s." % ",".join(left_out),
+            "again: horaedb.cluster.replace_member -e horaemeta_replace=%s." % ",".join(left_out),
         )
     voting = sum(member.voting for member in seen.members)
     if seen.lives or voting > len(topology.members) // 2:

@@ -49,7 +49,7 @@ def _ports_in_use(topology: Topology, states: States, host: str) -> Dict[str, in
 
 @rule("live.ports")
 def taken_port(topology: Topology, _seen: Observation, states: States) -> Faults:
-    """Find new ports that another running daemon still uses. The first daemon to restart couldn't bind its port, or would be mistaken for the other one."""
+    """Find new ports that another running daemon still uses. The first daemon to restart couldn't bind its port, or would be mistaken for that daemon."""
     for host in topology.hosts:
         member, node = topology.member(host), topology.node(host)
         wanted = {**(member.ports if member else {}), **(node.ports if node else {}), "shard_keeper_port": member.keeper_port if member else 0}
@@ -70,7 +70,7 @@ def taken_port(topology: Topology, _seen: Observation, states: States) -> Faults
                 (member.host,),
                 "horaemeta_client_port is %d, but the change from %s to %s isn't complete: data nodes may still use the former port."
                 % (member.client_port, open_ports[1], open_ports[0]),
-                "Set it to %s, and run site.yml to its end%s. Change it after that." % (open_ports[0], closing),
+                "Set it to %s, and run horaedb.cluster.site to its end%s. Change it after that." % (open_ports[0], closing),
             )
 
 
@@ -178,7 +178,7 @@ def left_behind(topology: Topology, _seen: Optional[Observation], states: States
         yield (
             hosts,
             "the old files in %s are no longer used and may contain secrets." % " and ".join(path for path, _own in places),
-            "Once site.yml has ended well: rm -r %s" % " ".join("%s/%s" % (shlex.quote(path), own) for path, own in places),
+            "After horaedb.cluster.site has succeeded: rm -r %s" % " ".join("%s/%s" % (shlex.quote(path), own) for path, own in places),
         )
     proxied = topology.meta_endpoint == "proxy" and len(topology.members) > 1
     unused = [node.host for node in topology.nodes if not proxied and runs_with(states, node.host, PROXY)]
@@ -186,14 +186,14 @@ def left_behind(topology: Topology, _seen: Optional[Observation], states: States
         yield (
             unused,
             "the proxy keeps running, but HoraeDB stops using it with its next restart.",
-            "Once site.yml has ended well: systemctl disable --now %s" % PROXY,
+            "After horaedb.cluster.site has succeeded: systemctl disable --now %s" % PROXY,
         )
     both = [member for member in topology.members if member.former_client_port]
     if both and topology.meta_endpoint not in ("proxy", "direct"):
         yield (
             [member.host for member in both],
             "they also keep listening on port %d, because %s may still use it." % (both[0].former_client_port, topology.meta_endpoint),
-            "Once site.yml has ended well: point the balancer at port %d, and then type site.yml -e horaedb_cluster_close_former_ports=true."
+            "After a successful run: point the balancer at port %d, then run horaedb.cluster.site -e horaedb_cluster_close_former_ports=true."
             % both[0].client_port,
         )
 

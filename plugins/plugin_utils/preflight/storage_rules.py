@@ -193,7 +193,7 @@ def copied_store(looked: Looked) -> Faults:
             tuple(looked.tried),
             "%s is a copy of %s, to which the data nodes write: what they have written since it was made isn't in there."
             % (looked.place, ", ".join(sorted(others))),
-            "Set horaedb_object_store back, and run stop.yml. Copy the objects then, set it again, and run site.yml.",
+            "Set horaedb_object_store back, and run horaedb.cluster.stop. Then copy the objects, set the new value, and run horaedb.cluster.site.",
         )
 
 
@@ -242,7 +242,7 @@ def nodes_joining(looked: Looked) -> Faults:
             new,
             "%s gave shards to other data nodes and went on to run, and HoraeDB may lose rows of a shard that comes back to the same process."
             % ", ".join(owing),
-            "Take %s out of the group horaedb, run site.yml, which restarts them, and add it after that." % new[0],
+            "Take %s out of the group horaedb, run horaedb.cluster.site, which restarts them, and add it after that." % new[0],
         )
 
 

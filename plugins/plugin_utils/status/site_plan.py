@@ -49,7 +49,7 @@ def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost:
     ):
         if order:
             text.append("restart %s, one at a time: %s (%s)" % (kind, ", ".join(order), cost))
-    return ["site.yml would", *("  " + line for line in text)] if text else ["site.yml would change nothing"]
+    return ["horaedb.cluster.site would", *("  " + line for line in text)] if text else ["horaedb.cluster.site would change nothing"]
 
 
 def _what(result: Mapping[str, Any]) -> str:

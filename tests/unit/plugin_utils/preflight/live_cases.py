@@ -420,7 +420,7 @@ CASES = [
     LiveCase(
         "all members empty under nodes with data",
         {"data.members-empty": META},
-        ["directory is empty", "db1, db2, db3", "restore.yml"],
+        ["directory is empty", "db1, db2, db3", "horaedb.cluster.restore"],
         see=silent,
         states={**states(*MEMBERS, member_holds=False), **states(*NODES)},
     ),
@@ -438,7 +438,7 @@ CASES = [
     LiveCase(
         "most members empty under nodes with data",
         {"data.members-empty": {"meta2", "meta3"}},
-        ["directory is empty", "db1, db2, db3", "restore.yml"],
+        ["directory is empty", "db1, db2, db3", "horaedb.cluster.restore"],
         see=silent,
         states={**states(), **states("meta2", "meta3", member_holds=False)},
     ),

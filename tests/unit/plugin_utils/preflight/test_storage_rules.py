@@ -112,7 +112,7 @@ REFUSED = [
     Case("and data nodes that run elsewhere", looked(hosts=REBUILT_ELSEWHERE, owner=TWINS, holds=True), ["store.foreign"]),
     Case("its own objects under members on new hosts", looked(hosts=REBUILT, owner=TWINS, holds=True), ["store.members-empty"], ["Restore HoraeMeta"]),
     Case("another name", looked(owner=dict(OURS, cluster="mine")), ["store.foreign"], ["cluster mine"]),
-    Case("a mark that can't be read", looked(owner={"cluster": "?", "members": {}}), ["store.foreign"], ["members that it doesn't tell"]),
+    Case("a mark that can't be read", looked(owner={"cluster": "?", "members": {}}), ["store.foreign"], ["unknown members"]),
     Case("objects without a mark", looked(holds=True), ["store.used"], ["the cluster is new", PLACE, "-e horaedb_cluster_take_storage=%s." % PLACE]),
     Case("objects without a mark, under members alone", looked(nobody_yet(), holds=True), ["store.used"]),
     Case(
