@@ -17,7 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import jou
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import reading
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import table
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document import document
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.hosts_said import hosts_said
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_answers import collect_answers
 
 # Seconds. An election takes up to 10 s. A member that doesn't answer after that hangs.
 SETTLE = 12
@@ -39,7 +39,7 @@ class ActionModule(ActionBase):
             topology = options.topology_of(args)
         except ValueError as error:
             return dict(result, failed=True, msg=str(error))
-        survey = hosts_said(topology, variables["hostvars"], variables["ansible_play_hosts_all"], args["looked"])
+        survey = collect_answers(topology, variables["hostvars"], variables["ansible_play_hosts_all"], args["looked"])
         request = {"topology": survey.in_use.to_dict(), "request_timeout": args["request_timeout"], "settle": SETTLE, "journal": SHOWN}
         answer = reading.read_cluster(self, request, variables)
         if "observation" not in answer:

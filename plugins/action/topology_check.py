@@ -95,18 +95,18 @@ class ActionModule(ActionBase):
         answer = args["acquired_lock"] or self._look(built, variables)
         if answer.get("failed") or answer.get("unreachable"):
             return dict(result, **answer)
-        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import living_check, storage_rules
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import cluster_check, storage_rules
 
         seen = Observation.from_dict(answer["observation"])
         taken = str(self._templar.template(with_current_names(variables).get(storage_rules.TAKE)) or "")
         forks = context.CLIARGS.get("forks") or constants.DEFAULT_FORKS
-        run = living_check.Run(read.play_hosts, "ansible_limit" in variables, forks, taken)
-        judged = living_check.judge(built.topology, seen, states, args, run)
-        findings = findings + judged.findings
+        run = cluster_check.Run(read.play_hosts, "ansible_limit" in variables, forks, taken)
+        verdict = cluster_check.judge(built.topology, seen, states, args, run)
+        findings = findings + verdict.findings
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
-        result.update(judged.returned, operation=answer.get("operation"), **living_check.facts(built.topology, seen, read.play_hosts))
-        return self._answer(result, built, findings, judged.unseen, answer.get("warnings", ()))
+        result.update(verdict.returned, operation=answer.get("operation"), **cluster_check.facts(built.topology, seen, read.play_hosts))
+        return self._answer(result, built, findings, verdict.unseen, answer.get("warnings", ()))
 
     def _misread(self, read: Variables, members: list[str], nodes: list[str], built: Built, whole: bool) -> list[Finding]:
         """Find variables and files that would be ignored or misread. Without `whole`, check only the inputs of status.yml."""
@@ -117,12 +117,12 @@ class ActionModule(ActionBase):
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import assignment_rules, hook_rules, inventory_rules
 
         names = {host: read.names(host) for host in dict.fromkeys((*members, *nodes))}
-        found = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, members, nodes)
-        found += hook_rules.problems(read, [host for host in names if host in read.play_hosts])
+        findings = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, members, nodes)
+        findings += hook_rules.problems(read, [host for host in names if host in read.play_hosts])
         assignment = read.of(read.play_hosts[0], {"horaedb_assignment_file": None})["horaedb_assignment_file"]
         if assignment and not built.unreadable:
-            found += assignment_rules.wrong_assignment(built.topology, str(assignment))
-        return found + inventory_rules.problems(names, read.groups, {role: read.group(role) for role in ("horaemeta", "horaedb")})
+            findings += assignment_rules.wrong_assignment(built.topology, str(assignment))
+        return findings + inventory_rules.problems(names, read.groups, {role: read.group(role) for role in ("horaemeta", "horaedb")})
 
     def _uninstallable(self, read: Variables, members: list[str], nodes: list[str], states: Mapping[str, HostState]) -> list[Finding]:
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import artifact_rules

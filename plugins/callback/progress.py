@@ -96,7 +96,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, _playbook: Any) -> None:
         if self.get_option("every") > 0:
-            threading.Thread(target=self._tell, args=(self.get_option("every"),), daemon=True).start()
+            threading.Thread(target=self._report_progress, args=(self.get_option("every"),), daemon=True).start()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         self._going_on[host.get_name(), task._uuid] = (time.monotonic(), task.get_name())
@@ -109,7 +109,7 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: Any, **_options: Any) -> None:
         self._ended(result)
 
-    def _tell(self, every: float) -> None:
+    def _report_progress(self, every: float) -> None:
         # Task name -> number of cluster checks because of this task.
         looked: dict[str, int] = {}
         missing = self.get_option("missing")

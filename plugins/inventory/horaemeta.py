@@ -84,7 +84,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         use, save = cache and self.get_option("cache"), self.get_option("cache")
         hosts: Hosts | None = self._cache.get(key) if use else None
         if hosts is None:
-            hosts = self._ask()
+            hosts = self._query()
             if save:
                 self._cache[key] = hosts
         for group in ("horaemeta", "horaemeta_leader", "horaedb"):
@@ -102,7 +102,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         self._add_host_to_composed_groups(self.get_option("groups"), entry["variables"], host, strict=strict)
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), entry["variables"], host, strict=strict)
 
-    def _ask(self) -> Hosts:
+    def _query(self) -> Hosts:
         failures = []
         for url in self.get_option("members"):
             client = Client(self.get_option("timeout"))
@@ -156,15 +156,15 @@ def _version(url: str, client: Client) -> str:
 def _reached(names: Sequence[str], address: str, only: bool, who: str) -> str:
     """Return the first address that is reachable from another machine. Upstream's defaults are not: 0.0.0.0 and 127.0.0.1.
 
-    asked: the address of the queried member. It is also the address of a single member.
+    address: the address of the queried member. It is also the address of a single member.
     """
-    found = next((name for name in names if not _leads_here(name)), None)
-    if found is None and not only and not _leads_here(address):
+    reachable = next((name for name in names if not _is_local(name)), None)
+    if reachable is None and not only and not _is_local(address):
         raise AnsibleParserError("%s advertises the address %s, which can't be used from here. Correct its configuration." % (who, names[0]))
-    return found or address
+    return reachable or address
 
 
-def _leads_here(name: str) -> bool:
+def _is_local(name: str) -> bool:
     try:
         address = ipaddress.ip_address(name)
     except ValueError:

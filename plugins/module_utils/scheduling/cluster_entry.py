@@ -14,17 +14,17 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.leader 
 
 def ensure(leader: HoraeMeta, wanted: ClusterEntry, only_look: bool = False) -> bool:
     """Create the cluster or change its batch size. Return True if anything changes. Raises SchedulingRefused for fixed values, or CallFailed."""
-    found = next((one for one in leader.clusters() if one.name == wanted.name), None)
-    if found is None:
+    existing = next((one for one in leader.clusters() if one.name == wanted.name), None)
+    if existing is None:
         if not only_look:
             leader.create_cluster(wanted)
         return True
-    if replace(wanted, id=found.id, batch_size=found.batch_size) != found:
+    if replace(wanted, id=existing.id, batch_size=existing.batch_size) != existing:
         raise SchedulingRefused(
             "the cluster %s has %d nodes, %d shards and %s topology, which can't be changed. Create a new cluster for other values"
-            % (found.name, found.min_node_count, found.shard_total, found.topology_type)
+            % (existing.name, existing.min_node_count, existing.shard_total, existing.topology_type)
         )
-    changed = found.batch_size != wanted.batch_size
+    changed = existing.batch_size != wanted.batch_size
     if changed and not only_look:
         leader.set_topology_type(wanted.name, wanted.topology_type, wanted.batch_size)
     return changed

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Control where the dynamic scheduler places shards, and whether it may move them.
+"""Control how the dynamic scheduler places shards, and whether it may move them.
 
 Only the current leader has these settings; they are lost with a change of leader. In a static cluster, shards must stay with their data.
 """
@@ -30,13 +30,13 @@ def at_work(topology: Topology, host: Optional[str], timeout: float) -> Dict[str
 
     A value is None if it can't be read. `frozen` is None in static topology.
     """
-    found: Dict[str, Any] = {"procedures": None, "frozen": None}
+    activity: Dict[str, Any] = {"procedures": None, "frozen": None}
     if topology.member(host or "") is not None:
         with contextlib.suppress(CallFailed):
             meta = leader.client_of(topology, str(host), timeout)
-            found["procedures"] = list(meta.procedures(topology.cluster))
-            found["frozen"] = None if topology.static else meta.frozen(topology.cluster)
-    return found
+            activity["procedures"] = list(meta.procedures(topology.cluster))
+            activity["frozen"] = None if topology.static else meta.frozen(topology.cluster)
+    return activity
 
 
 class ShardSchedule:
@@ -66,11 +66,11 @@ class ShardSchedule:
         """Limit the number of other shards on this shard's data node. None removes the limit."""
         self._refuse_unknown(shard)
         meta = self._leader()
-        found = meta.affinities(self._topology.cluster).get(shard)
-        if found == others:
+        affinity = meta.affinities(self._topology.cluster).get(shard)
+        if affinity == others:
             return False
         if not self._only_look:
-            if found is not None:
+            if affinity is not None:
                 meta.remove_affinity(self._topology.cluster, shard)
             if others is not None:
                 meta.add_affinity(self._topology.cluster, shard, others)

@@ -97,12 +97,12 @@ def _addresses(host: str, port: int, timeout: float) -> Any:
         except (OSError, UnicodeError) as error:
             return error
 
-    found = at_once({host: look}, timeout).get(host)
-    if found is None:
+    resolved = at_once({host: look}, timeout).get(host)
+    if resolved is None:
         raise Broken(RequestStep.NAME, "no resolver answered within %g s" % timeout)
-    if isinstance(found, Exception):
-        raise Broken(RequestStep.NAME, str(getattr(found, "strerror", None) or found).rstrip(".").lower())
-    return found
+    if isinstance(resolved, Exception):
+        raise Broken(RequestStep.NAME, str(getattr(resolved, "strerror", None) or resolved).rstrip(".").lower())
+    return resolved
 
 
 def connect(host: str, port: int, secure: bool, proxy: Optional[Proxy], timeout: float) -> socket.socket:

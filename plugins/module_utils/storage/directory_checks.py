@@ -49,12 +49,12 @@ def attempt(folder: str, variable: str, mounts: str = MOUNTS) -> Iterator[Findin
 
 def mount_of(path: str, mounts: str) -> Tuple[str, str]:
     """Return type and mount point of the file system that contains `path`."""
-    found = ("", "/")
+    mount = ("", "/")
     with open(mounts, encoding="utf-8", errors="replace") as stream:
         for line in stream:
             point, kind = line.split(" ")[1:3]
             point = point.encode().decode("unicode_escape")
             # Later mounts hide earlier ones.
-            if (path + "/").startswith(point.rstrip("/") + "/") and len(point) >= len(found[1]):
-                found = (kind, point)
-    return found
+            if (path + "/").startswith(point.rstrip("/") + "/") and len(point) >= len(mount[1]):
+                mount = (kind, point)
+    return mount

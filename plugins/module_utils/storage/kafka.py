@@ -126,7 +126,7 @@ def metadata(data: bytes, version: int = METADATA_VERSION) -> Metadata:
     return Metadata(tuple(brokers), tuple(read.array(topic)), identity or "")
 
 
-def asked(wire: socket.socket, timeout: float) -> Metadata:
+def read_metadata(wire: socket.socket, timeout: float) -> Metadata:
     """Read all brokers and topics from the broker at the other end of `wire`. Raises NotKafka, and OSError if it stops answering."""
     end = time.monotonic() + timeout
     known = api_versions(_answer(wire, API_VERSIONS, API_VERSIONS_VERSION, 1, b"", end))
@@ -134,11 +134,11 @@ def asked(wire: socket.socket, timeout: float) -> Metadata:
     if not oldest <= METADATA_VERSION <= newest:
         raise NotKafka("it doesn't know version %d of the metadata request, which HoraeDB sends" % METADATA_VERSION)
     # Without a list of topics, the answer contains all of them; with an empty list it contains none.
-    found = metadata(_answer(wire, METADATA, METADATA_VERSION, 2, struct.pack(">i", -1), end))
+    cluster = metadata(_answer(wire, METADATA, METADATA_VERSION, 2, struct.pack(">i", -1), end))
     with contextlib.suppress(NotKafka, OSError):
         answer = _answer(wire, METADATA, IDENTITY_VERSION, 3, struct.pack(">i", 0), end)
-        return replace(found, identity=metadata(answer, IDENTITY_VERSION).identity)
-    return found
+        return replace(cluster, identity=metadata(answer, IDENTITY_VERSION).identity)
+    return cluster
 
 
 def _answer(wire: socket.socket, api: int, version: int, correlation: int, body: bytes, end: float) -> bytes:

@@ -173,11 +173,11 @@ def _is_address(host: str) -> bool:
 
 def names_in(listing: bytes) -> Tuple[str, ...]:
     """Return the keys in a listing, without the collection's own."""
-    found = re.findall(r"<Key>([^<]*)</Key>", listing.decode("utf-8", "replace"))
-    return tuple(key for key in found if not key.rpartition("/")[2].startswith(OWN))
+    keys = re.findall(r"<Key>([^<]*)</Key>", listing.decode("utf-8", "replace"))
+    return tuple(key for key in keys if not key.rpartition("/")[2].startswith(OWN))
 
 
 def error_field(answer: StorageAnswer, name: str) -> str:
     """Return an element of an error document. S3 and OSS use the same elements."""
-    found = re.search(r"<%s>([^<]*)</%s>" % (name, name), answer.body.decode("utf-8", "replace"))
-    return found.group(1).strip() if found else ""
+    match = re.search(r"<%s>([^<]*)</%s>" % (name, name), answer.body.decode("utf-8", "replace"))
+    return match.group(1).strip() if match else ""

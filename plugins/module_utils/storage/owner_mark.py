@@ -21,7 +21,7 @@ UNREADABLE: Dict[str, Any] = {"cluster": "?", "members": {}}
 
 
 def mark_of(
-    topology: Topology, machines: Mapping[str, str], running: Mapping[str, str], place: str, kafka: str, found: Optional[Mapping[str, Any]]
+    topology: Topology, machines: Mapping[str, str], running: Mapping[str, str], place: str, kafka: str, stored_mark: Optional[Mapping[str, Any]]
 ) -> Dict[str, Any]:
     """Return the mark that this cluster should have.
 
@@ -30,23 +30,23 @@ def mark_of(
     place: bucket and prefix. They show the origin of a mark that was copied with the objects.
     kafka: ID of the Kafka cluster with the WAL, empty if unknown.
     """
-    before = dict((found or {}).get("members") or {})
+    before = dict((stored_mark or {}).get("members") or {})
     own = {member.host: machines.get(member.host) or before.get(member.peer_url, "") for member in topology.members}
     # Keep a member's former URLs, so that an interrupted move can be undone and the run after a move has nothing to change.
     members = {url: machine for url, machine in before.items() if machine and machine in own.values()}
     members.update((running[host], machine) for host, machine in own.items())
     members.update((member.peer_url, own[member.host]) for member in topology.members)
-    return {"cluster": topology.cluster, "members": members, "place": place, "kafka": kafka or (found or {}).get("kafka", "")}
+    return {"cluster": topology.cluster, "members": members, "place": place, "kafka": kafka or (stored_mark or {}).get("kafka", "")}
 
 
-def is_ours(topology: Topology, machines: Mapping[str, str], running: Mapping[str, str], found: Mapping[str, Any]) -> bool:
+def is_ours(topology: Topology, machines: Mapping[str, str], running: Mapping[str, str], stored_mark: Mapping[str, Any]) -> bool:
     """Return True if the mark has the cluster's name and one of its members, by present or future URL and machine ID.
 
     The URL isn't enough, because addresses repeat between closed networks.
     """
-    if found.get("cluster") != topology.cluster:
+    if stored_mark.get("cluster") != topology.cluster:
         return False
-    members = found.get("members") or {}
+    members = stored_mark.get("members") or {}
     for member in topology.members:
         machine = machines.get(member.host, "")
         recorded = [members[url] for url in (member.peer_url, running[member.host]) if url in members]
@@ -55,10 +55,10 @@ def is_ours(topology: Topology, machines: Mapping[str, str], running: Mapping[st
     return False
 
 
-def described(found: Mapping[str, Any]) -> str:
+def described(stored_mark: Mapping[str, Any]) -> str:
     """Describe the mark's cluster for a message."""
-    members = ", ".join(sorted(found.get("members") or {})) or "unknown members"
-    return "cluster %s with %s" % (found.get("cluster"), members)
+    members = ", ".join(sorted(stored_mark.get("members") or {})) or "unknown members"
+    return "cluster %s with %s" % (stored_mark.get("cluster"), members)
 
 
 def to_bytes(mark: Mapping[str, Any]) -> bytes:
@@ -70,11 +70,11 @@ def of_answer(answer: StorageAnswer) -> Optional[Dict[str, Any]]:
     if answer.status == 404:
         return None
     try:
-        found = json.loads(answer.body)
+        stored_mark = json.loads(answer.body)
     except ValueError:
         return dict(UNREADABLE)
-    if not isinstance(found, dict) or not isinstance(found.get("members"), dict):
+    if not isinstance(stored_mark, dict) or not isinstance(stored_mark.get("members"), dict):
         return dict(UNREADABLE)
-    members = {str(url): str(machine) for url, machine in found["members"].items()}
+    members = {str(url): str(machine) for url, machine in stored_mark["members"].items()}
     # Marks from before 0.6.0 contain neither their place nor their Kafka cluster.
-    return {"cluster": str(found.get("cluster")), "members": members, **{key: str(found.get(key, "")) for key in ("place", "kafka")}}
+    return {"cluster": str(stored_mark.get("cluster")), "members": members, **{key: str(stored_mark.get(key, "")) for key in ("place", "kafka")}}

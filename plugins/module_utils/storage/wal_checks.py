@@ -104,7 +104,7 @@ def _metadata_of(address: Address, timeout: float) -> Any:
     """Return a broker's metadata or the exception, because the other brokers may still answer."""
     try:
         with connection.reach(*address, timeout) as wire:
-            return kafka.asked(wire, timeout)
+            return kafka.read_metadata(wire, timeout)
     except (Broken, NotKafka) as error:
         return error
     except OSError as error:

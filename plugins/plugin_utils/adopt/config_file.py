@@ -64,11 +64,11 @@ def findings(
     """Check a file and the environment that overrides it. Raises Unreadable, and ValueError for an invalid version."""
     judge = check.pick(daemon, version or check.newest(daemon))
     tree = parsed(judge, text)
-    found = [
+    problems = [
         (settings_rules.RULES[problem.kind], problem, line_of(text, problem.path, judge.keys_any_case))
         for problem in rules.problems(judge, tree, version, environment, features)
     ]
-    found += [
+    problems += [
         (settings_rules.ENVIRONMENT_RULES[problem.kind], problem, 0) for problem in check.environment_problems(judge, environment or {})
     ]
     return [
@@ -80,7 +80,7 @@ def findings(
             "change": problem.remedy,
             "severity": rule.severity,
         }
-        for rule, problem, line in found
+        for rule, problem, line in problems
     ]
 
 

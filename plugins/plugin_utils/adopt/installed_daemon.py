@@ -14,7 +14,7 @@ PROGRAMS = {"horaemeta": "horaemeta-server", "horaedb": "horaedb-server"}
 
 # Prints one line per item, with its name and its text in base64. Writes no files. Files of a container's process are read below its own root.
 _SCRIPT = r"""
-say() { printf '%s ' "$1"; base64 | tr -d '\n'; echo; }
+emit() { printf '%s ' "$1"; base64 | tr -d '\n'; echo; }
 root= cwd= pid=
 if [ -z "$unit$config" ]; then
     pid=$(pgrep -o -x "$(printf %.15s "$program")")
@@ -23,18 +23,18 @@ if [ -z "$unit$config" ]; then
     unit=${unit##*/}
 fi
 if [ -n "$unit" ]; then
-    printf %s "$unit" | say unit
-    systemctl cat "$unit" 2>&1 | say unit_text
-    for file in $(systemctl cat "$unit" 2>/dev/null | sed -n 's/^EnvironmentFile=-*//p'); do cat "$file" 2>/dev/null; echo; done | say environment_files
+    printf %s "$unit" | emit unit
+    systemctl cat "$unit" 2>&1 | emit unit_text
+    for file in $(systemctl cat "$unit" 2>/dev/null | sed -n 's/^EnvironmentFile=-*//p'); do cat "$file" 2>/dev/null; echo; done | emit environment_files
     main=$(systemctl show --property=MainPID --value "$unit" 2>/dev/null)
     [ "${main:-0}" = 0 ] || [ -n "$pid" ] || pid=$main
 fi
 if [ -n "$pid" ] && [ -r "/proc/$pid/environ" ]; then
-    tr '\0' '\n' < "/proc/$pid/environ" | say environ
-    tr '\0' '\n' < "/proc/$pid/cmdline" | say command
-    stat -c %U "/proc/$pid" | say user
+    tr '\0' '\n' < "/proc/$pid/environ" | emit environ
+    tr '\0' '\n' < "/proc/$pid/cmdline" | emit command
+    stat -c %U "/proc/$pid" | emit user
     cwd=/proc/$pid/cwd/
-    # Not to be seen by root itself where the host is a container: then the process sees the files of the host.
+    # If the host is a container, even root can't read this. The process then uses the files of the host.
     [ ! -d "/proc/$pid/root/" ] || root=/proc/$pid/root
     [ -n "$config" ] || config=$(tr '\0' '\n' < "/proc/$pid/cmdline" | sed -n -e '/^\(--config\|-c\)$/{n;p;q}' -e 's/^--config=//p' | head -n 1)
 fi
@@ -42,12 +42,12 @@ if [ -z "$config" ] && [ -n "$unit" ]; then
     named='s/^ExecStart=.*[[:space:]]\(--config[=[:space:]]\|-c[[:space:]]\)[[:space:]]*\([^[:space:]]*\).*/\2/p'
     config=$(systemctl cat "$unit" 2>/dev/null | sed -n "$named" | tail -n 1)
 fi
-hostname | say hostname
-[ -z "$config" ] || printf %s "$config" | say config
+hostname | emit hostname
+[ -z "$config" ] || printf %s "$config" | emit config
 case $config in
 '') ;;
-/*) cat "$root$config" 2>/dev/null | say text ;;
-*) cat "$cwd$config" 2>/dev/null | say text ;;
+/*) cat "$root$config" 2>/dev/null | emit text ;;
+*) cat "$cwd$config" 2>/dev/null | emit text ;;
 esac
 """
 

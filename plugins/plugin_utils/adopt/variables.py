@@ -39,23 +39,23 @@ class Adopted:
         return yaml.safe_dump(self.variables, sort_keys=False, default_flow_style=False, width=120)
 
 
-def adopted(daemon: str, found: InstalledDaemon, version: str | None, defaults: Mapping[str, Any], show_secrets: bool) -> Adopted:
+def adopted(daemon: str, installed: InstalledDaemon, version: str | None, defaults: Mapping[str, Any], show_secrets: bool) -> Adopted:
     """Convert an installed daemon. `defaults`: the role's defaults. Raises Unreadable for invalid TOML, and ValueError for an invalid version."""
     judge = check.pick(daemon, version or check.newest(daemon))
     ours = {**judge.overrides, **judge.environment}
     environment = {
         name: value
-        for name, value in found.environment.items()
-        if name != MARK and (name in ours or name in found.given or name.startswith(("HORAE", "CERESDB_")))
+        for name, value in installed.environment.items()
+        if name != MARK and (name in ours or name in installed.given or name.startswith(("HORAE", "CERESDB_")))
     }
-    findings = config_file.findings(daemon, found.text, version, environment)
-    maker = _Maker(judge, config_file.parsed(judge, found.text), environment, show_secrets)
+    findings = config_file.findings(daemon, installed.text, version, environment)
+    maker = _Maker(judge, config_file.parsed(judge, installed.text), environment, show_secrets)
     useless = [one["path"] for one in findings if one["rule"] == settings_rules.RULES[check.UNKNOWN].id]
-    variables = maker.horaemeta(found) if daemon == "horaemeta" else maker.horaedb()
-    if found.user:
-        variables["%s_user" % daemon] = found.user
-    if found.limit_nofile.isdigit():
-        variables["%s_limit_nofile" % daemon] = int(found.limit_nofile)
+    variables = maker.horaemeta(installed) if daemon == "horaemeta" else maker.horaedb()
+    if installed.user:
+        variables["%s_user" % daemon] = installed.user
+    if installed.limit_nofile.isdigit():
+        variables["%s_limit_nofile" % daemon] = int(installed.limit_nofile)
     variables = {name: value for name, value in variables.items() if value is not None and value != defaults.get(name)}
     settings = maker.settings(useless)
     if settings:
@@ -68,18 +68,18 @@ def adopted(daemon: str, found: InstalledDaemon, version: str | None, defaults: 
     }
     if rest:
         variables["%s_environment" % daemon] = rest
-    return Adopted(variables, [*_notes(daemon, found, useless), *maker.notes], findings)
+    return Adopted(variables, [*_notes(daemon, installed, useless), *maker.notes], findings)
 
 
-def _notes(daemon: str, found: InstalledDaemon, useless: list[str]) -> list[str]:
-    notes = ["The program is run as: %s. Copy it to the controller and name it %s_binary." % (found.command or "unknown", daemon)]
-    if MARK in found.environment:
+def _notes(daemon: str, installed: InstalledDaemon, useless: list[str]) -> list[str]:
+    notes = ["The program is run as: %s. Copy it to the controller and name it %s_binary." % (installed.command or "unknown", daemon)]
+    if MARK in installed.environment:
         notes.append("This collection installed it: there is nothing to adopt.")
-    elif found.unit:
-        notes.append("The unit %s is not taken over. Stop and disable it before this collection's own starts." % found.unit)
+    elif installed.unit:
+        notes.append("The unit %s is not taken over. Stop and disable it before this collection's own starts." % installed.unit)
     if useless:
         notes.append("Left out, because the daemon doesn't know them: %s." % ", ".join(useless))
-    if found.user == "root":
+    if installed.user == "root":
         notes.append(
             "It runs as root. Leave %s_user at its default, and give the data directory to that user while the daemon is stopped." % daemon
         )
@@ -107,7 +107,7 @@ class _Maker:
         self._show = show_secrets
         self.notes: list[str] = []
 
-    def horaemeta(self, found: InstalledDaemon) -> dict[str, Any]:
+    def horaemeta(self, installed: InstalledDaemon) -> dict[str, Any]:
         made = {}
         urls = {name: self._check.value(name) or "" for name in ("advertise-client-urls", "advertise-peer-urls")}
         host = urlsplit(urls["advertise-client-urls"].split(",")[0]).hostname or self._check.value("addr")
@@ -117,7 +117,7 @@ class _Maker:
         made["horaemeta_peer_port"] = port_of(urls["advertise-peer-urls"])
         made.update(self._plain())
         if made["horaemeta_node_name"] == self._judge.paths["node-name"].default:
-            made["horaemeta_node_name"] = "horaemeta-%s" % found.hostname
+            made["horaemeta_node_name"] = "horaemeta-%s" % installed.hostname
         return made
 
     def horaedb(self) -> dict[str, Any]:

@@ -75,11 +75,11 @@ def told() -> Iterator[None]:
 
 def wanted(read: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:
     """Return the different options `binary` of a role as JSON, each with its hosts. Hosts without a binary are omitted; argument_specs reports them."""
-    found: dict[str, list[str]] = {}
+    hosts_by_source: dict[str, list[str]] = {}
     names = {"src": role + "_binary", "checksum": role + "_checksum", "image_path": role + "_image_binary", "engine": role + "_install_method"}
     for host in hosts:
         values = read.of(host, {variable: defaults(role).get(variable) for variable in names.values()})
         if values[role + "_binary"]:
             binary = {option: values[variable] for option, variable in names.items()}
-            found.setdefault(json.dumps({"name": role + "-server", **binary}), []).append(host)
-    return found
+            hosts_by_source.setdefault(json.dumps({"name": role + "-server", **binary}), []).append(host)
+    return hosts_by_source

@@ -62,12 +62,12 @@ def once_in_a_run(cache: pathlib.Path, run: str, what: str, request: Callable[[]
 def digest_of(path: pathlib.Path, cache: pathlib.Path) -> str:
     """Return the digest of a local file. It is cached by path, size, time and inode, because every host's process needs it."""
     try:
-        found = path.stat()
+        status = path.stat()
     except OSError as error:
         raise Refused("binary: %s on the controller: %s." % (path, error.strerror)) from error
-    if not stat.S_ISREG(found.st_mode):
+    if not stat.S_ISREG(status.st_mode):
         raise Refused("binary: %s on the controller is not a regular file." % path)
-    key = json.dumps([str(path.resolve()), found.st_size, found.st_mtime_ns, found.st_ino])
+    key = json.dumps([str(path.resolve()), status.st_size, status.st_mtime_ns, status.st_ino])
     note = cache / "digests" / hashlib.sha256(key.encode()).hexdigest()
     with locked(note):
         if note.exists():

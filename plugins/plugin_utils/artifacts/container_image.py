@@ -155,10 +155,10 @@ def _oci_config(archive: tarfile.TarFile, wanted: ImageReference, architecture: 
 
 
 def _only(tags: Sequence[Sequence[str]], tag: str) -> int:
-    found = [index for index, names in enumerate(tags) if not tag or tag in names]
-    if len(found) != 1:
-        raise ValueError("it has %d images%s" % (len(found), " with the tag " + tag if tag else "; write path:tag to choose one"))
-    return found[0]
+    matches = [index for index, names in enumerate(tags) if not tag or tag in names]
+    if len(matches) != 1:
+        raise ValueError("it has %d images%s" % (len(matches), " with the tag " + tag if tag else "; write path:tag to choose one"))
+    return matches[0]
 
 
 def _member(archive: tarfile.TarFile, name: str) -> bytes:

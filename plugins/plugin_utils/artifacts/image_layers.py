@@ -111,12 +111,12 @@ def _of_layout(files: Files, tag: str, digest: str, architecture: str) -> list[L
 
 def _tagged(entries: Sequence[Mapping[str, Any]], tag: str) -> Mapping[str, Any]:
     names = [str((entry.get("annotations") or {}).get(_TAG_NAME, "")) for entry in entries]
-    found = [entry for entry, name in zip(entries, names, strict=True) if not tag or name == tag or name.endswith(":" + tag)]
-    if len(found) == 1:
-        return found[0]
+    matches = [entry for entry, name in zip(entries, names, strict=True) if not tag or name == tag or name.endswith(":" + tag)]
+    if len(matches) == 1:
+        return matches[0]
     there = ", ".join(filter(None, names)) or "none has a name"
     meant = "is " + tag if tag else "may be meant"
-    raise Refused("%s of its %d images %s (%s)." % ("more than one" if found else "none", len(entries), meant, there))
+    raise Refused("%s of its %d images %s (%s)." % ("more than one" if matches else "none", len(entries), meant, there))
 
 
 def _deep(files: Files, entries: Sequence[Mapping[str, Any]], digest: str) -> Mapping[str, Any]:
@@ -161,13 +161,13 @@ def _of_docker(files: Files, tag: str, digest: str, architecture: str) -> list[L
     if digest:
         raise Refused("what `docker save` writes has no digest of its own; leave it out, and set the checksum of the program.")
     images = _read(files, "manifest.json")
-    found = [image for image in images if not tag or any(name.endswith(":" + tag) for name in image.get("RepoTags") or ())]
-    if len(found) != 1:
+    matches = [image for image in images if not tag or any(name.endswith(":" + tag) for name in image.get("RepoTags") or ())]
+    if len(matches) != 1:
         there = ", ".join(name for image in images for name in image.get("RepoTags") or ())
-        raise Refused("%d of its %d images are meant; there are: %s." % (len(found), len(images), there or "none with a name"))
-    config = _read(files, found[0]["Config"])
+        raise Refused("%d of its %d images are meant; there are: %s." % (len(matches), len(images), there or "none with a name"))
+    config = _read(files, matches[0]["Config"])
     _fits(config, architecture)
-    names, digests = found[0]["Layers"], config["rootfs"]["diff_ids"]
+    names, digests = matches[0]["Layers"], config["rootfs"]["diff_ids"]
     if len(names) != len(digests):
         raise Refused("it lists %d layers, and digests of %d." % (len(names), len(digests)))
     return [Layer(files, name, _hex(digest)) for name, digest in zip(names, digests, strict=True)]
@@ -212,9 +212,9 @@ def _verified(files: Files, name: str, sha256: str, size: int, what: str) -> IO[
     stream = _open(files, name, what)
     got = sha256_of_stream(stream)
     if got != sha256:
-        seen = stream.tell()
+        position = stream.tell()
         stream.close()
-        length = "%d of %d bytes are there" % (seen, size) if 0 <= seen < size else "its content has sha256:%s" % got
+        length = "%d of %d bytes are there" % (position, size) if 0 <= position < size else "its content has sha256:%s" % got
         raise Refused("%s is damaged: %s." % (what, length))
     stream.seek(0)
     return stream

@@ -102,8 +102,8 @@ def _above(path: str) -> Iterator[str]:
 
 
 def _program(tree: Tree, path: str) -> LayerEntry:
-    found = _resolved(tree, path)
-    entry = tree.get(found)
+    resolved = _resolved(tree, path)
+    entry = tree.get(resolved)
     if entry is None:
         others = sorted(
             "/" + other for other in tree if posixpath.basename(other) == posixpath.basename(path) and not tree[other].is_folder

@@ -26,7 +26,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_re
 ASK_LIMIT = 60
 PULL_LIMIT = 1800
 _HUB = "docker.io"
-_SAID = re.compile(r'msg="((?:[^"\\]|\\.)*)"')
+_MESSAGE = re.compile(r'msg="((?:[^"\\]|\\.)*)"')
 
 _LOGIN = "it requires a login: set horaedb_cluster_registry_username and horaedb_cluster_registry_password, or log in with: skopeo login"
 
@@ -123,7 +123,7 @@ def host_of(reference: ImageReference) -> str:
 
 def meaning(stderr: str) -> str:
     """Return an explanation with a remedy, followed by skopeo's last message."""
-    messages = [found.replace('\\"', '"') for found in _SAID.findall(stderr)] or stderr.strip().splitlines() or ["skopeo printed nothing"]
+    messages = [message.replace('\\"', '"') for message in _MESSAGE.findall(stderr)] or stderr.strip().splitlines() or ["skopeo printed nothing"]
     last = messages[-1].strip().rstrip(".")
     known = next((text for word, text in _MEANINGS if word.lower() in last.lower()), None)
     return "%s (%s)" % (known, last) if known else last

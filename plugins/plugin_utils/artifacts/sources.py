@@ -58,8 +58,8 @@ def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: F
 
     find: returns the path of a file on the controller; raises Refused.
     """
-    given = binary.get("src")
-    listed = list(given) if isinstance(given, (list, tuple)) else [given]
+    source_option = binary.get("src")
+    listed = list(source_option) if isinstance(source_option, (list, tuple)) else [source_option]
     named = [src for src in listed if isinstance(src, str) and src]
     if not named or len(named) < len(listed):
         raise Refused("binary.src must be the source of %s: a path, a URL, an image, or a list of these." % binary.get("name"))
@@ -221,12 +221,12 @@ class Mirrors:
         failures = []
         for source in self.sources:
             try:
-                found = request(source)
+                response = request(source)
             except Refused as refused:
                 failures.append(str(refused))
                 continue
             self.failures.extend(failure for failure in failures if failure not in self.failures)
-            return found
+            return response
         raise Refused("none of %d mirrors has it: %s" % (len(self.sources), " ".join(failures)))
 
 

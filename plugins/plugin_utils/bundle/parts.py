@@ -88,8 +88,8 @@ def wheels(requirements: pathlib.Path, python: str, scratch: pathlib.Path) -> li
 
 def _versions() -> dict[str, str]:
     # Broken installations may have no metadata and no name.
-    named = [found for found in importlib.metadata.distributions() if "Name" in (found.metadata or ())]
-    return {re.sub(r"[-_.]+", "-", found.metadata["Name"]).lower(): found.version for found in named}
+    named = [package for package in importlib.metadata.distributions() if "Name" in (package.metadata or ())]
+    return {re.sub(r"[-_.]+", "-", package.metadata["Name"]).lower(): package.version for package in named}
 
 
 def _run(command: Sequence[str], limit: int) -> None:

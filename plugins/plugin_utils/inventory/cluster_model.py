@@ -328,7 +328,7 @@ def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> Built:
     """Build the model from variables.
 
     Both mappings contain all variables of each inventory host, including the roles' defaults.
-    Cluster-wide values are those of the first member. Rules report differences between members.
+    Cluster-wide values come from the first member. Rules report differences between members.
     """
     findings: List[Finding] = []
     endpoint, proxy_port = "", 0

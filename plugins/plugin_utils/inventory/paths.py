@@ -21,5 +21,5 @@ def normal(path: str) -> str:
 
 def unfit_character(path: str) -> str:
     """Return the first character that a path in a unit can't contain, or an empty text."""
-    found = _UNFIT.search(path)
-    return found.group() if found else ""
+    match = _UNFIT.search(path)
+    return match.group() if match else ""

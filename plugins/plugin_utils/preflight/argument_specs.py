@@ -35,17 +35,17 @@ def options(role: str) -> dict[str, dict[str, Any]]:
 
 def problems(read: Variables, members: Sequence[str], nodes: Sequence[str]) -> list[Finding]:
     """Find missing variables and values of a wrong type on the hosts of this play."""
-    found = []
+    findings = []
     for role, hosts in (*((role, members) for role in MEMBER_ROLES), *((role, nodes) for role in NODE_ROLES)):
         wanted = {name: option.get("default") for name, option in options(role).items()}
         values = {host: read.of(host, wanted) for host in hosts if host in read.play_hosts}
         for name, option in options(role).items():
-            found += judged(role, name, option, _evaluated(read, name, values))
+            findings += judged(role, name, option, _evaluated(read, name, values))
     here = [host for host in dict.fromkeys((*members, *nodes)) if host in read.play_hosts]
-    found += input_problems(read, here)
+    findings += input_problems(read, here)
     for name, value in read.of(read.play_hosts[0], dict.fromkeys(NAMES_OF_NODES)).items():
-        found += unknown_node(name, value, nodes)
-    return found
+        findings += unknown_node(name, value, nodes)
+    return findings
 
 
 def input_problems(read: Variables, hosts: Sequence[str], prefix: str = "") -> list[Finding]:
@@ -64,16 +64,16 @@ def unknown_node(name: str, value: Any, nodes: Sequence[str]) -> Faults:
 
 def _evaluated(read: Variables, name: str, values: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
     """Return the variable's value by host."""
-    return {host: given[name] for host, given in values.items() if given[name] is not _UNSET and host not in read.failed.get(name, ())}
+    return {host: host_values[name] for host, host_values in values.items() if host_values[name] is not _UNSET and host not in read.failed.get(name, ())}
 
 
 def failed_expressions(read: Variables) -> list[Finding]:
-    found = []
+    findings = []
     for name, by_host in read.failed.items():
         for message in dict.fromkeys(by_host.values()):
             hosts = [host for host, text in by_host.items() if text == message]
-            found += value_type(hosts, "the expression of %s fails: %s." % (name, message.strip().rstrip(".")), name)
-    return found
+            findings += value_type(hosts, "the expression of %s fails: %s." % (name, message.strip().rstrip(".")), name)
+    return findings
 
 
 # An empty login means no login, and existing inventories use it.
@@ -88,7 +88,7 @@ def value_missing(role: str, name: str, option: Mapping[str, Any], values: Mappi
 
 
 def judged(role: str, name: str, option: Mapping[str, Any], values: Mapping[str, Any]) -> list[Finding]:
-    found = value_missing(role, name, option, values)
+    findings = value_missing(role, name, option, values)
     # Other rules check a role's choices and explain them.
     option = {key: value for key, value in option.items() if key != "choices" or not role}
     # Ansible validates a role's options again when it restarts the first host, and refuses null for options with a default.
@@ -103,5 +103,5 @@ def judged(role: str, name: str, option: Mapping[str, Any], values: Mapping[str,
         for problem in problems:
             wrong.setdefault(problem, []).append(host)
     for (variable, what), hosts in wrong.items():
-        found += value_type(hosts, what, variable)
-    return found
+        findings += value_type(hosts, what, variable)
+    return findings

@@ -51,7 +51,7 @@ def problems(
     read: Variables, members: Sequence[str], nodes: Sequence[str], find_needle: FindNeedle, states: Mapping[str, HostState]
 ) -> list[Finding]:
     """Return the findings about unavailable and wrong binaries. Hosts without a state are skipped in the checks of architecture and glibc."""
-    found = []
+    findings = []
     for role, hosts in (("horaemeta", members), ("horaedb", nodes)):
         for text, users in wanted(read, role, hosts).items():
             binary = json.loads(text)
@@ -59,12 +59,12 @@ def problems(
                 with told():
                     path, remarks = _program(role, binary, find_needle, fetching_of(read.of(users[0], FETCHING)))
             except Refused as refused:
-                found += refused_binary(role, users, refused)
+                findings += refused_binary(role, users, refused)
                 continue
-            found += doubtful_source(role, users, remarks)
+            findings += doubtful_source(role, users, remarks)
             if path:
-                found += _unfit(role, named(binary["src"]), path, [states[host] for host in users if host in states])
-    return found
+                findings += _unfit(role, named(binary["src"]), path, [states[host] for host in users if host in states])
+    return findings
 
 
 def _unfit(role: str, named: str, path: pathlib.Path, states: Sequence[HostState]) -> Faults:

@@ -42,7 +42,7 @@ _UNRESOLVED = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAM
 
 
 def listen(host: str, ports: Dict[str, str], callers: Dict[str, List[str]], seconds: float) -> Dict[str, Any]:
-    """Hold the free ports in a background process until every caller has connected. Return these ports, and those that other programs use.
+    """Hold the free ports in a background process until every caller has connected. Return these ports, and the ports of other programs.
 
     ports: port -> systemd unit that may already use it. callers: port -> hosts that will connect. Without callers no port is held.
     """
@@ -68,7 +68,7 @@ def listen(host: str, ports: Dict[str, str], callers: Dict[str, List[str]], seco
         if os.fork() == 0:
             _detach()
             _serve(host, servers, {(port, caller) for port in servers for caller in callers[port]}, control, seconds)
-            # Before the control socket, whose end tells the next listener that the ports are free.
+            # Before the control socket, because the next listener takes the ports as soon as that closes.
             for server in servers.values():
                 server.close()
             os._exit(0)

@@ -38,19 +38,19 @@ def wanted(topology: Topology, host: str) -> list[Connection]:
 
     Proxies, shard keepers and this collection connect to all members and data nodes from any host, the host itself included.
     """
-    found = []
+    connections = []
     for member in topology.members:
-        found.append(Connection(member.host, member.address, member.client_port, "HoraeMeta's etcd", "horaemeta_address"))
+        connections.append(Connection(member.host, member.address, member.client_port, "HoraeMeta's etcd", "horaemeta_address"))
         # Members forward requests to the leader's client address.
         advertised = urlsplit(member.client_url).hostname or member.address
-        found.append(Connection(member.host, advertised, member.http_port, "HoraeMeta's HTTP API", "horaemeta_address"))
+        connections.append(Connection(member.host, advertised, member.http_port, "HoraeMeta's HTTP API", "horaemeta_address"))
         if topology.member(host):
             advertised = urlsplit(member.peer_url).hostname or member.address
-            found.append(Connection(member.host, advertised, member.peer_port, "etcd among members", "horaemeta_address"))
+            connections.append(Connection(member.host, advertised, member.peer_port, "etcd among members", "horaemeta_address"))
     for node in topology.nodes:
-        found.append(Connection(node.host, node.server_addr, node.grpc_port, "HoraeDB's gRPC", "horaedb_server_addr"))
-        found.append(Connection(node.host, node.address, node.http_port, "HoraeDB's HTTP API", "horaedb_address"))
-    return found
+        connections.append(Connection(node.host, node.server_addr, node.grpc_port, "HoraeDB's gRPC", "horaedb_server_addr"))
+        connections.append(Connection(node.host, node.address, node.http_port, "HoraeDB's HTTP API", "horaedb_address"))
+    return connections
 
 
 def listen_command(python: str, topology: Topology, host: str, callers: Sequence[str]) -> str:

@@ -36,11 +36,11 @@ def problems(read: Variables, hosts: Sequence[str]) -> list[Finding]:
 
 def _unlike_tasks(path: str, loader: DataLoader) -> str:
     """Return a description of a valid file if this isn't a file with tasks, else an empty text."""
-    found = loader.path_dwim(path)
-    if not os.path.isfile(found):
+    resolved = loader.path_dwim(path)
+    if not os.path.isfile(resolved):
         return "a file on the controller"
     try:
-        tasks = loader.load_from_file(found)
+        tasks = loader.load_from_file(resolved)
     except AnsibleError as error:
         line = getattr(error.obj, "line_num", None)
         return "valid YAML%s" % (" (line %s)" % line if line else "")

@@ -19,15 +19,15 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Change, values_of_keys
 
 # `held` prints yes for the first path that contains a non-empty file or can't be read. Caches, traces and replaced data don't count.
-# `runs` prints the settings of the running daemon, from its generation, which may differ from the one on disk. For a stopped daemon it prints those of its
+# `runs` prints the settings of the running daemon, from its generation, which may differ from the one on disk. For a stopped daemon they come from its
 # unit, if they lead to its data. Without data the daemon was never in use and everything may change. Only these keys leave the host; others may be secret.
 #
 # Starting a process takes as long as a hundred lines of shell, and a call to systemd as long as ten processes. So the shell reads files itself if it can,
-# and calls systemd once. Older shells write here-documents to a disk, which may be full, so there are none. Results are in $value: `said UNIT PROPERTY`
+# and calls systemd once. Older shells write here-documents to a disk, which may be full, so there are none. Results are in $value: `property UNIT PROPERTY`
 # reads a property of a unit, `first FILE WORD` the rest of the first line that begins with the word.
 _RUNS = """
 [ -n "$shown" ] || shown=$(systemctl show --property=Id,MainPID,ActiveState horaemeta horaedb horaedb-shard-keeper horaedb-meta-proxy 2>/dev/null)
-said() {
+property() {
   unit='' value='' rest="$shown
 
 "
@@ -61,7 +61,7 @@ held() {
 }
 runs() {
   generation=''
-  said "$1" MainPID
+  property "$1" MainPID
   [ "${value:-0}" = 0 ] || generation=$(tr 2>/dev/null '\\0' '\\n' <"/proc/$value/environ" | sed -n 's/^%(mark)s=//p')
   # The operator's own lines come after ours.
   first "/etc/systemd/system/$1.service" EnvironmentFile=
@@ -95,14 +95,14 @@ runs() {
       if (line ~ /=\\[$/) list = line; else print line
     }' "$unit" "$environment" "$folder/$1.toml"
 }
-# The services beside them have no such file, and their units say where they are.
+# The keeper and the proxy have no such file. Their units contain their directories.
 beside() {
-  said "$1" ActiveState
+  property "$1" ActiveState
   [ "$value" = active ] || return 0
   echo "runs $1 active=yes"
   sed -nE "s|^EnvironmentFile=(.*)/generations/.*|runs $1 install_dir=\\1|p; s|^StandardOutput=append:(.*)/[^/]*$|runs $1 log_dir=\\1|p
     s|^ReadWritePaths=(.*)|runs $1 state_dir=\\1|p" "/etc/systemd/system/$1.service"
-  said "$1" MainPID
+  property "$1" MainPID
   config=$(tr 2>/dev/null '\\0' '\\n' <"/proc/$value/cmdline" | grep '/haproxy\\.cfg$') || return 0
   echo "runs $1 asks=$(sed -n 's/^ *server .* \\([^ ]*\\) check port .*/"\\1",/p' "$config" | tr -d '\\n')"
 }
@@ -122,7 +122,7 @@ used() {
   done
   echo no
 }
-# The head of the member's log, which says whose it is.
+# The start of etcd's log contains the member ID.
 log_head() {
   for path in "$@"; do
     for log in "${path%%/etcd}"/wal/*.wal "$path"/member/wal/*.wal; do
@@ -146,7 +146,7 @@ echo "member_holds=$holds"
 echo "member_log=$(log_head %(member)s)"
 echo "node_holds=$(held %(node)s)"
 for path in %(member)s; do [ ! -e "${path%%/etcd}/%(restored)s" ] || echo restored=yes; done
-# Of each directory that is there its owner, his number, whether anything is in it, and where it is once links are followed.
+# For each existing directory: its owner's name and UID, whether it has content, and its resolved path.
 for path in %(directories)s; do
   [ -d "$path" ] || continue
   inside=''

@@ -162,7 +162,7 @@ def with_former_places(topology: Topology, runs: Mapping[str, Mapping[str, Mappi
     `runs`: HostState.runs of the checked hosts.
     """
     # Unknown for hosts outside of this run.
-    known = [_asked_members(runs[node.host]) if node.host in runs else None for node in topology.nodes]
+    known = [_contacted_members(runs[node.host]) if node.host in runs else None for node in topology.nodes]
     # A load balancer may use any port of a member.
     known += [] if topology.meta_endpoint in ("proxy", "direct") else [None]
     members = [_former_member(member, runs.get(member.host, {}).get("horaemeta", {}), known) for member in topology.members]
@@ -170,7 +170,7 @@ def with_former_places(topology: Topology, runs: Mapping[str, Mapping[str, Mappi
     return replace(topology, members=tuple(members), nodes=tuple(nodes))
 
 
-def _asked_members(runs: Mapping[str, Mapping[str, str]]) -> str:
+def _contacted_members(runs: Mapping[str, Mapping[str, str]]) -> str:
     """Return the addresses of the members that the running HoraeDB uses, as written in its file or in its proxy's."""
     own = runs.get("horaedb", {}).get("cluster_deployment.etcd_client.server_addrs", "")
     return runs.get("horaedb-meta-proxy", {}).get("asks") or own if '"%s:' % PROXIED_ETCD in own else own
@@ -194,7 +194,7 @@ def _former_port(wanted: int, runs_with: Optional[str]) -> int:
 def _former_member(member: Member, runs: Mapping[str, str], known: Sequence[Optional[str]]) -> Member:
     """Add the former client port to a member if it still uses that port, or still listens there because a data node uses it.
 
-    `known`: for each data node the result of _asked_members(), or None if unknown.
+    `known`: for each data node the result of _contacted_members(), or None if unknown.
     """
     advertised = runs.get("advertise-client-urls", "").split(",")[0]
     port = _former_port(member.client_port, str(port_of(advertised) or ""))

@@ -22,14 +22,14 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import r
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.running_rules import States, runs_with
 
 
-def lives(seen: Observation) -> bool:
+def lives(observed: Observation) -> bool:
     """Return whether there is a cluster to compare with: one with a leader that all healthy members agree on, or with a hung leader."""
-    return seen.lives
+    return observed.lives
 
 
-def known_nodes(seen: Observation) -> Tuple[str, ...]:
+def known_nodes(observed: Observation) -> Tuple[str, ...]:
     """Return the names of the cluster's data nodes, from the assignment record and the shard map."""
-    cluster = seen.cluster
+    cluster = observed.cluster
     if cluster is None:
         return ()
     named = {name for names in (cluster.view or {}).values() for name in names}
@@ -38,29 +38,29 @@ def known_nodes(seen: Observation) -> Tuple[str, ...]:
     return tuple(sorted(named))
 
 
-def _entry(seen: Observation) -> Optional[ClusterEntry]:
-    return seen.cluster.entry if seen.cluster else None
+def _entry(observed: Observation) -> Optional[ClusterEntry]:
+    return observed.cluster.entry if observed.cluster else None
 
 
 @rule("live.node-count")
-def node_count(topology: Topology, seen: Observation, _states: States) -> Faults:
-    entry = _entry(seen)
+def node_count(topology: Topology, observed: Observation, _states: States) -> Faults:
+    entry = _entry(observed)
     # A dynamic cluster grows, and the derived count with it. The count only matters when the cluster is created.
     if entry and not (entry.topology_type == "dynamic" and topology.node_count == len(topology.nodes)):
         yield from _changed(entry, topology.node_count, entry.min_node_count, "horaemeta_default_cluster_node_count")
 
 
 @rule("live.shard-total")
-def shard_total(topology: Topology, seen: Observation, _states: States) -> Faults:
-    entry = _entry(seen)
+def shard_total(topology: Topology, observed: Observation, _states: States) -> Faults:
+    entry = _entry(observed)
     if entry:
         yield from _changed(entry, topology.shard_total, entry.shard_total, "horaemeta_default_cluster_shard_total")
 
 
 @rule("live.topology-type")
-def topology_type(topology: Topology, seen: Observation, _states: States) -> Faults:
-    entry = _entry(seen)
-    if entry and topology.topology_type == "static" != entry.topology_type and _recorded_static(seen):
+def topology_type(topology: Topology, observed: Observation, _states: States) -> Faults:
+    entry = _entry(observed)
+    if entry and topology.topology_type == "static" != entry.topology_type and _recorded_static(observed):
         yield (
             (),
             "This static cluster still has the topology type dynamic, because a shard repair was interrupted. Until that is corrected, a new leader "
@@ -75,12 +75,12 @@ def topology_type(topology: Topology, seen: Observation, _states: States) -> Fau
 PENDING = (*(pending.id for pending in (node_count, shard_total, topology_type)), *running_rules.MOVED)
 
 
-def never_succeeded(topology: Topology, seen: Observation, states: States) -> bool:
+def never_succeeded(topology: Topology, observed: Observation, states: States) -> bool:
     """Return whether no run has ever verified this cluster and it has no tables. Its metadata can then be created again.
 
     Every successful run writes the assignment record. Data nodes may contain data of an earlier cluster that HoraeMeta has lost.
     """
-    recorded = seen.cluster is not None and (seen.cluster.record is not None or bool(seen.cluster.record_errors))
+    recorded = observed.cluster is not None and (observed.cluster.record is not None or bool(observed.cluster.record_errors))
     members = [states[member.host] for member in topology.members if member.host in states]
     with_data = [state for state in members if state.member_holds]
     without_data = all(not states[node.host].node_holds for node in topology.nodes if node.host in states)
@@ -97,21 +97,21 @@ def _changed(entry: ClusterEntry, wanted: object, real: object, variable: str) -
         )
 
 
-def _recorded_static(seen: Observation) -> bool:
-    return seen.cluster is not None and seen.cluster.record is not None and seen.cluster.record.topology_type == "static"
+def _recorded_static(observed: Observation) -> bool:
+    return observed.cluster is not None and observed.cluster.record is not None and observed.cluster.record.topology_type == "static"
 
 
-def _static_nodes(seen: Observation) -> Tuple[str, ...]:
+def _static_nodes(observed: Observation) -> Tuple[str, ...]:
     """Return the nodes of an initialised static cluster, else none. A new node would never get shards there, and a removed node takes its shards with it."""
-    entry = _entry(seen)
-    return known_nodes(seen) if entry and entry.topology_type == "static" else ()
+    entry = _entry(observed)
+    return known_nodes(observed) if entry and entry.topology_type == "static" else ()
 
 
 @rule("live.nodes-added")
-def nodes_added(topology: Topology, seen: Observation, _states: States) -> Faults:
-    entry, known = _entry(seen), _static_nodes(seen)
+def nodes_added(topology: Topology, observed: Observation, _states: States) -> Faults:
+    entry, known = _entry(observed), _static_nodes(observed)
     # Without a record, a forgotten node of the cluster looks like a new node.
-    complete = seen.cluster is not None and seen.cluster.record is not None
+    complete = observed.cluster is not None and observed.cluster.record is not None
     hint = "" if complete else " No record of the assignment exists, so it may also be a node whose shards HoraeMeta has forgotten."
     added = [node for node in topology.nodes if node.name not in known]
     if entry and known and added and (complete or len(known) >= entry.min_node_count):
@@ -124,8 +124,8 @@ def nodes_added(topology: Topology, seen: Observation, _states: States) -> Fault
 
 
 @rule("live.nodes-removed")
-def nodes_removed(topology: Topology, seen: Observation, _states: States) -> Faults:
-    removed = sorted(set(_static_nodes(seen)) - {node.name for node in topology.nodes})
+def nodes_removed(topology: Topology, observed: Observation, _states: States) -> Faults:
+    removed = sorted(set(_static_nodes(observed)) - {node.name for node in topology.nodes})
     if removed:
         yield (
             (),
@@ -134,16 +134,16 @@ def nodes_removed(topology: Topology, seen: Observation, _states: States) -> Fau
         )
 
 
-def _etcd_members(seen: Observation) -> Sequence[EtcdMember]:
+def _etcd_members(observed: Observation) -> Sequence[EtcdMember]:
     """Return the members of the running cluster. Members can only join one at a time, as learners, and not by a bootstrap configuration."""
-    return seen.etcd_members or () if lives(seen) else ()
+    return observed.etcd_members or () if lives(observed) else ()
 
 
 @rule("live.member-added")
-def member_added(topology: Topology, seen: Observation, states: States) -> Faults:
-    if not lives(seen) or seen.etcd_members is None:
+def member_added(topology: Topology, observed: Observation, states: States) -> Faults:
+    if not lives(observed) or observed.etcd_members is None:
         return
-    urls = {url for member in seen.etcd_members for url in member.peer_urls}
+    urls = {url for member in observed.etcd_members for url in member.peer_urls}
     for member in topology.members:
         if not urls & {member.peer_url, running_rules.peer_url(states, member)}:
             yield (
@@ -155,9 +155,9 @@ def member_added(topology: Topology, seen: Observation, states: States) -> Fault
 
 
 @rule("live.member-removed")
-def member_removed(topology: Topology, seen: Observation, states: States) -> Faults:
+def member_removed(topology: Topology, observed: Observation, states: States) -> Faults:
     known = {url for member in topology.members for url in (member.peer_url, running_rules.peer_url(states, member))}
-    for listed in _etcd_members(seen):
+    for listed in _etcd_members(observed):
         if not known & set(listed.peer_urls):
             yield (
                 (),
@@ -175,8 +175,8 @@ def _empty(topology: Topology, states: States) -> List[Member]:
 
 
 @rule("live.member-empty")
-def member_empty(topology: Topology, seen: Observation, states: States) -> Faults:
-    started = {url for listed in _etcd_members(seen) if listed.started for url in listed.peer_urls}
+def member_empty(topology: Topology, observed: Observation, states: States) -> Faults:
+    started = {url for listed in _etcd_members(observed) if listed.started for url in listed.peer_urls}
     for member in _empty(topology, states):
         if started & {member.peer_url, running_rules.peer_url(states, member)}:
             yield (
@@ -187,27 +187,27 @@ def member_empty(topology: Topology, seen: Observation, states: States) -> Fault
 
 
 @rule("live.member-identity")
-def member_identity(topology: Topology, seen: Observation, states: States) -> Faults:
+def member_identity(topology: Topology, observed: Observation, states: States) -> Faults:
     leaders: Dict[str, List[str]] = {}
-    for one in seen.members:
+    for one in observed.members:
         if one.voting and one.etcd_leader:
             leaders.setdefault(one.etcd_leader, []).append(one.host)
-    if not lives(seen) and len(leaders) > 1:
+    if not lives(observed) and len(leaders) > 1:
         yield (
             tuple(sorted(host for hosts in leaders.values() for host in hosts)),
             "they are %d clusters, each with a leader: %s. So it is when members come back that a restore has left out."
             % (len(leaders), "; ".join(" and ".join(hosts) for hosts in leaders.values())),
             "Stop HoraeMeta on the hosts with the old metadata (systemctl disable --now horaemeta), and replace these members: horaedb.cluster.replace_member.",
         )
-    ids = {url: listed for listed in _etcd_members(seen) for url in listed.peer_urls}
+    ids = {url: listed for listed in _etcd_members(observed) for url in listed.peer_urls}
     for member in topology.members:
         listed = ids.get(member.peer_url)
-        found = states[member.host].member_id if member.host in states else 0
-        if listed and found and found != listed.id:
-            other = next((one.name or "one without a name" for one in ids.values() if one.id == found), "none that the running cluster has")
+        stored_id = states[member.host].member_id if member.host in states else 0
+        if listed and stored_id and stored_id != listed.id:
+            other = next((one.name or "one without a name" for one in ids.values() if one.id == stored_id), "none that the running cluster has")
             yield (
                 (member.host,),
-                "%s has the data of member %x (%s), but in the running cluster it is member %x." % (member.data_dir, found, other, listed.id),
+                "%s has the data of member %x (%s), but in the running cluster it is member %x." % (member.data_dir, stored_id, other, listed.id),
                 "Restore its own disk. If that is lost, replace the member: horaedb.cluster.replace_member -e horaemeta_replace=%s." % member.host,
             )
 
@@ -218,20 +218,20 @@ def away(topology: Topology, down: Sequence[str], run_hosts: Sequence[str]) -> L
     return [host for host in members if host in down and host not in run_hosts] if set(members) & set(run_hosts) else []
 
 
-def expected(found: Sequence[Finding], topology: Topology, seen: Observation, replaced: Sequence[str]) -> List[Finding]:
+def expected(findings: Sequence[Finding], topology: Topology, observed: Observation, replaced: Sequence[str]) -> List[Finding]:
     """Omit the findings about members that will join or leave. `replaced`: inventory hosts, and names of members that aren't in the inventory."""
     known = {member.peer_url for member in topology.members}
     names = {*replaced, *(member.name for member in topology.members if member.host in replaced)}
-    leaving = all({listed.name, "%x" % listed.id} & names for listed in _etcd_members(seen) if not known & set(listed.peer_urls))
+    leaving = all({listed.name, "%x" % listed.id} & names for listed in _etcd_members(observed) if not known & set(listed.peer_urls))
     joining = (member_added, member_empty, member_identity, running_rules.member_address, running_rules.member_data)
     expected_rules = [one.id for one in (*joining, *([member_removed] if leaving else []))]
-    return [finding for finding in found if finding.rule not in expected_rules or not set(finding.hosts) <= set(replaced)]
+    return [finding for finding in findings if finding.rule not in expected_rules or not set(finding.hosts) <= set(replaced)]
 
 
 @rule("data.members-empty")
-def members_lost(topology: Topology, seen: Observation, states: States) -> Faults:
+def members_lost(topology: Topology, observed: Observation, states: States) -> Faults:
     """Refuse empty members if data nodes have data. An empty HoraeMeta would assign shards and table IDs from zero again, over the old files."""
-    if lives(seen):
+    if lives(observed):
         return
     empty = _empty(topology, states)
     holding = [n for n in topology.nodes if n.host in states and states[n.host].node_holds]
@@ -256,11 +256,11 @@ def members_lost(topology: Topology, seen: Observation, states: States) -> Fault
 
 
 @rule("bootstrap.partial")
-def hosts_left_out(topology: Topology, seen: Observation, states: States) -> Faults:
+def hosts_left_out(topology: Topology, observed: Observation, states: States) -> Faults:
     """Refuse to create a cluster on a part of its hosts. New members wait for each other and finally exit with code 0."""
     members = [states[member.host] for member in topology.members if member.host in states]
     # Without states no host was checked. Members with data belong to a cluster that only has to be started.
-    if lives(seen) or not states or (members and all(state.member_holds for state in members)):
+    if lives(observed) or not states or (members and all(state.member_holds for state in members)):
         return
     missing = tuple(host for host in topology.hosts if host not in states)
     if missing:
@@ -272,9 +272,9 @@ def hosts_left_out(topology: Topology, seen: Observation, states: States) -> Fau
 
 
 @rule("live.downtime")
-def downtime(topology: Topology, seen: Observation, _states: States) -> Faults:
+def downtime(topology: Topology, observed: Observation, _states: States) -> Faults:
     """Refuse changes during a planned downtime, which would end it or stop a second node."""
-    noted = seen.cluster.downtimes if seen.cluster else {}
+    noted = observed.cluster.downtimes if observed.cluster else {}
     for host, one in sorted(noted.items()):
         # In dynamic topology a data node may have been removed permanently, and its downtime could never be ended.
         if not topology.static and topology.node(host) is None:
@@ -288,31 +288,31 @@ def downtime(topology: Topology, seen: Observation, _states: States) -> Faults:
         )
 
 
-def may_end(topology: Topology, seen: Observation, downtimes: Sequence[str], run_hosts: Sequence[str]) -> List[str]:
+def may_end(topology: Topology, observed: Observation, downtimes: Sequence[str], run_hosts: Sequence[str]) -> List[str]:
     """Return the hosts of `downtimes` whose downtime this run may end, because an interrupted run has left it.
 
     It may only end an operator's own downtime if this data node is the only one in the run.
     """
-    noted = seen.cluster.downtimes if seen.cluster else {}
+    noted = observed.cluster.downtimes if observed.cluster else {}
     nodes = [node.host for node in topology.nodes if node.host in run_hosts]
     return [host for host in downtimes if host not in noted or not noted[host].by_hand or nodes == [host]]
 
 
-def down(topology: Topology, seen: Observation) -> List[str]:
+def down(topology: Topology, observed: Observation) -> List[str]:
     """Return the hosts that an interrupted run may have left without a daemon. The next run handles them first."""
-    members = [member.host for member in seen.members if not member.voting]
-    nodes = [node.host for node in seen.nodes if not node.reachable]
-    noted = seen.cluster.downtimes if seen.cluster else {}
+    members = [member.host for member in observed.members if not member.voting]
+    nodes = [node.host for node in observed.nodes if not node.reachable]
+    noted = observed.cluster.downtimes if observed.cluster else {}
     return [host for host in topology.hosts if host in {*members, *nodes, *noted}]
 
 
-def overtaken(found: Sequence[Finding], seen: Observation) -> List[Finding]:
+def overtaken(findings: Sequence[Finding], observed: Observation) -> List[Finding]:
     """Return findings that may be outdated, because each host was checked before the cluster.
 
     An interrupted run may have started a member in the meantime, so its directory isn't empty any more.
     """
-    voting = {member.host for member in seen.members if member.voting}
-    return [finding for finding in found if finding.rule == member_empty.id and voting.issuperset(finding.hosts)]
+    voting = {member.host for member in observed.members if member.voting}
+    return [finding for finding in findings if finding.rule == member_empty.id and voting.issuperset(finding.hosts)]
 
 
 # Differences between the inventory and the current or former cluster. They disappear if the cluster is recreated.

@@ -32,9 +32,9 @@ HOSTS = rules_of(run_rules, host_rules, connection_rules)
 VALUES = rules_of(cluster_model, argument_specs, hook_rules, inventory_rules, artifact_rules, assignment_rules)
 SETTINGS = (*settings_rules.RULES.values(), *settings_rules.ENVIRONMENT_RULES.values(), *rules_of(settings_rules))
 # Arguments: the model, the running cluster, and the states of the hosts of this run.
-LIVING = (*rules_of(live_rules, running_rules), placement_rules.machine_twice)
+RUNNING = (*rules_of(live_rules, running_rules), placement_rules.machine_twice)
 # Argument: the data nodes' remote storage.
 STORAGE = rules_of(storage_rules)
 
 # A rule that runs in two stages is listed once.
-RULES = tuple(dict.fromkeys((*HOSTS, *VALUES, *TOPOLOGY, *SETTINGS, *LIVING, *STORAGE)))
+RULES = tuple(dict.fromkeys((*HOSTS, *VALUES, *TOPOLOGY, *SETTINGS, *RUNNING, *STORAGE)))

@@ -28,9 +28,9 @@ def strategy(name: str) -> Faults:
 
 
 @rule("run.forks")
-def forks(topology: Topology, seen: Observation, number: int) -> Faults:
+def forks(topology: Topology, observed: Observation, number: int) -> Faults:
     """Require enough forks to start all members that are missing for a quorum. They wait for each other, so they can't be started in several batches."""
-    voting = sum(member.voting for member in seen.members)
+    voting = sum(member.voting for member in observed.members)
     missing = len(topology.members) // 2 + 1 - voting
     if missing > number and topology.members:
         what = "forks is %d, and %d members have to be started at once: they wait for each other." % (number, missing)
@@ -65,7 +65,7 @@ def restored(states: Mapping[str, HostState]) -> Faults:
 
 
 @rule("run.restore")
-def restore(topology: Topology, seen: Observation, run_hosts: Sequence[str]) -> Faults:
+def restore(topology: Topology, observed: Observation, run_hosts: Sequence[str]) -> Faults:
     """Refuse a restore if HoraeMeta has a quorum, because it would undo all changes since the snapshot, or if members are missing in the run."""
     left_out = [member.host for member in topology.members if member.host not in run_hosts]
     if left_out:
@@ -75,8 +75,8 @@ def restore(topology: Topology, seen: Observation, run_hosts: Sequence[str]) -> 
             "Take them out of the group for now. When their hosts are back, stop HoraeMeta there (systemctl disable --now horaemeta), and have them join "
             "again: horaedb.cluster.replace_member -e horaemeta_replace=%s." % ",".join(left_out),
         )
-    voting = sum(member.voting for member in seen.members)
-    if seen.lives or voting > len(topology.members) // 2:
+    voting = sum(member.voting for member in observed.members)
+    if observed.lives or voting > len(topology.members) // 2:
         yield (
             (),
             "HoraeMeta has a quorum (%d of %d members), so a restore would undo later changes." % (voting, len(topology.members)),

@@ -152,7 +152,7 @@ def member_data(topology: Topology, _seen: Optional[Observation], states: States
 
 
 @rule("paths.owner")
-def somebody_elses(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def foreign_directory(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
     """Find directories that belong to another program. The daemon's user would become the owner of its files, or couldn't read its own."""
     yield from placement_rules.foreign_places(topology, states)
 
@@ -260,43 +260,43 @@ class Moving:
 
 def moving(topology: Topology, states: States, hosts: Sequence[str]) -> List[Moving]:
     """Return the daemons on these hosts that need more than a restart to adopt the inventory. A new type of storage isn't a move."""
-    found = []
+    moves = []
     for member in topology.members:
         runs = runs_with(states, member.host, "horaemeta") if member.host in hosts else {}
         former = (runs.get("data-dir", member.data_dir), runs.get("user", member.user), peer_url(states, member))
         if runs and former != (member.data_dir, member.user, member.peer_url):
-            found.append(Moving(member.host, "horaemeta", _from_to((former[0], member.data_dir))))
+            moves.append(Moving(member.host, "horaemeta", _from_to((former[0], member.data_dir))))
     for node in topology.nodes:
         runs = runs_with(states, node.host, "horaedb") if node.host in hosts else {}
         store, wal = _stores(runs)
         changed = ([store, wal], runs.get("user")) != (_wanted(node), node.user) or bool(node.former_name)
         if runs and changed and (store[0], wal[0]) == (node.store, node.wal):
-            found.append(Moving(node.host, "horaedb", _from_to((store[1], node.store_dir), (wal[1], node.wal_dir))))
-    return found
+            moves.append(Moving(node.host, "horaedb", _from_to((store[1], node.store_dir), (wal[1], node.wal_dir))))
+    return moves
 
 
 def data_directories(topology: Topology, states: States) -> Dict[str, List[str]]:
     """Return the data directories of each host's daemons, both the current ones and those in the inventory."""
-    found: Dict[str, List[str]] = {}
+    by_host: Dict[str, List[str]] = {}
     for host in topology.hosts:
         member, node = topology.member(host), topology.node(host)
         paths = [runs_with(states, host, "horaemeta").get("data-dir", ""), runs_with(states, host, KEEPER).get("state_dir", "")]
         paths += [path for _kind, path in _stores(runs_with(states, host, "horaedb"))]
         paths += [member.data_dir] if member else []
         paths += [node.store_dir, node.wal_dir] if node else []
-        found[host] = sorted({*paths} - {""})
-    return found
+        by_host[host] = sorted({*paths} - {""})
+    return by_host
 
 
 def _from_to(*pairs: Tuple[str, str]) -> Tuple[Tuple[str, str], ...]:
     return tuple(sorted({(source, target) for source, target in pairs if source and target and source != target}))
 
 
-def without_moves(found: Sequence[Finding], moved: Sequence[Moving]) -> List[Finding]:
+def without_moves(findings: Sequence[Finding], moved: Sequence[Moving]) -> List[Finding]:
     """Omit the findings that a move resolves."""
     members, nodes = ({one.host for one in moved if one.daemon == daemon} for daemon in ("horaemeta", "horaedb"))
     rules = {user.id: members | nodes, member_data.id: members, member_address.id: members, data_place.id: nodes, node_name.id: nodes}
-    return [finding for finding in found if finding.rule not in rules or not set(finding.hosts) <= rules[finding.rule]]
+    return [finding for finding in findings if finding.rule not in rules or not set(finding.hosts) <= rules[finding.rule]]
 
 
 def _place(store: Tuple[str, str], wal: Tuple[str, str]) -> str:

@@ -54,15 +54,15 @@ _FIXED: Mapping[str, Mapping[str, object]] = {
 
 
 def problems(built: Built, members: Mapping[str, Vars], nodes: Mapping[str, Vars], findings: Sequence[Finding]) -> list[Finding]:
-    """Return the findings of all hosts. `said`: the findings of the model's rules. Variables that they name aren't reported again."""
-    found: dict[tuple[Rule, str, str], list[str]] = {}
+    """Return the findings of all hosts. `findings`: the findings of the model's rules. Variables that they name aren't reported again."""
+    hosts_by_problem: dict[tuple[Rule, str, str], list[str]] = {}
     for daemon, hosts in (("horaemeta", members), ("horaedb", nodes)):
         for host, values in hosts.items():
             messages = [_plain(finding.what + " " + finding.change) for finding in findings if host in finding.hosts or not finding.hosts]
             for judge, what, change, variable in _of_host(daemon, built.topology, host, values, bool(built.unreadable)):
                 if not any(_names(text, variable) for text in messages):
-                    found.setdefault((judge, what, change), []).append(host)
-    return [finding for (judge, what, change), named in found.items() for finding in judge((named, what, change))]
+                    hosts_by_problem.setdefault((judge, what, change), []).append(host)
+    return [finding for (judge, what, change), named in hosts_by_problem.items() for finding in judge((named, what, change))]
 
 
 def _of_host(daemon: str, topology: Topology, host: str, values: Vars, doubtful: bool) -> Iterator[tuple[Rule, str, str, str]]:
@@ -88,11 +88,11 @@ def _of_host(daemon: str, topology: Topology, host: str, values: Vars, doubtful:
         # The model's own rules report this.
         return
     tree = (horaedb_config if daemon == "horaedb" else horaemeta_config)(topology, host, *inputs)
-    found = [(problem, "") for problem in rules.problems(judge, tree, version, environment, features)]
+    host_problems = [(problem, "") for problem in rules.problems(judge, tree, version, environment, features)]
     fixed = list(_fixed(schema_check.Check(judge, tree, version, environment), environment))
     # Report a wrong mode only once, without the resulting errors in its table.
     beside = [problem.path[:-1] or problem.path for problem, _name in fixed]
-    for problem, name in fixed + [one for one in found if not any(one[0].path[: len(table)] == table for table in beside)]:
+    for problem, name in fixed + [one for one in host_problems if not any(one[0].path[: len(table)] == table for table in beside)]:
         if problem.kind in (schema_check.TOGETHER, schema_check.UNWISE):
             # These kinds are about the effective value.
             over = judge.paths[schema_check.dotted(problem.path)].env

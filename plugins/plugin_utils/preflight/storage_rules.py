@@ -29,7 +29,7 @@ TYPE, ENDPOINT, BUCKET, PREFIX = ("analytic.storage.object_store." + key for key
 
 
 @dataclass(frozen=True)
-class Looked:
+class StorageFacts:
     """The input of these rules. `tried`: host -> `storage` as returned by M(storage_check). `taken`: the storage that the operator takes over, or empty."""
 
     topology: Topology
@@ -41,8 +41,8 @@ class Looked:
     @property
     def machines(self) -> Dict[str, str]:
         """Host -> digest of its machine ID. The ID itself is confidential and shouldn't leave the machine."""
-        seen = {host: state.machine for host, state in self.states.items() if state.machine}
-        return {host: hashlib.sha256(machine.encode()).hexdigest()[:16] for host, machine in seen.items()}
+        observed = {host: state.machine for host, state in self.states.items() if state.machine}
+        return {host: hashlib.sha256(machine.encode()).hexdigest()[:16] for host, machine in observed.items()}
 
     @property
     def running(self) -> Dict[str, str]:
@@ -53,8 +53,8 @@ class Looked:
     def fresh(self) -> bool:
         """No cluster is running and all members' disks are empty, so HoraeMeta would start from nothing."""
         members = self.topology.members
-        seen = all(member.host in self.states and not self.states[member.host].member_holds for member in members)
-        return bool(members) and seen and not live_rules.lives(self.seen)
+        observed = all(member.host in self.states and not self.states[member.host].member_holds for member in members)
+        return bool(members) and observed and not live_rules.lives(self.seen)
 
     @property
     def new(self) -> bool:
@@ -81,7 +81,7 @@ class Looked:
         return [self.states[host].runs["horaedb"] for host in self.tried if host in self.states and "horaedb" in self.states[host].runs]
 
     @property
-    def asked(self) -> str:
+    def configured(self) -> str:
         """Endpoint, bucket and prefix that the inventory defines."""
         return str(self.of("store") or "").partition(" ")[2]
 
@@ -95,7 +95,7 @@ class Looked:
         # If all members' hosts were reinstalled, their machine IDs differ from the mark. Then a data node that already uses this storage proves the
         # ownership, if the members are empty or a data node is running. Otherwise the whole cluster may be a clone.
         serves = any(node.reachable for node in self.seen.nodes)
-        machines = {} if self.asked in self.former and (self.fresh or serves) else self.machines
+        machines = {} if self.configured in self.former and (self.fresh or serves) else self.machines
         return self.owner is not None and owner_mark.is_ours(self.topology, machines, self.running, self.owner)
 
     @property
@@ -109,27 +109,27 @@ def _objects(file: Mapping[str, str]) -> str:
     return place_of(table).partition(" ")[2]
 
 
-def reported(looked: Looked) -> List[Finding]:
+def reported(storage: StorageFacts) -> List[Finding]:
     """Return the findings of storage_check. Equal findings of several nodes are combined."""
     hosts: Dict[Finding, List[str]] = {}
-    for host, one in looked.tried.items():
+    for host, one in storage.tried.items():
         for entry in one.get("findings", ()):
             hosts.setdefault(Finding(**dict(entry, hosts=())), []).append(host)
     return [replace(finding, hosts=tuple(names)) for finding, names in hosts.items()]
 
 
 @rule("store.differs")
-def stores_differ(looked: Looked) -> Faults:
-    yield from _differ(looked, "store", "horaedb_object_store", "object store")
+def stores_differ(storage: StorageFacts) -> Faults:
+    yield from _differ(storage, "store", "horaedb_object_store", "object store")
 
 
 @rule("wal.differs")
-def wals_differ(looked: Looked) -> Faults:
-    yield from _differ(looked, "wal", "horaedb_wal", "WAL")
+def wals_differ(storage: StorageFacts) -> Faults:
+    yield from _differ(storage, "wal", "horaedb_wal", "WAL")
 
 
-def _differ(looked: Looked, key: str, variable: str, what: str) -> Faults:
-    pairs = [(host, one[key]) for host, one in looked.tried.items() if one.get(key)]
+def _differ(storage: StorageFacts, key: str, variable: str, what: str) -> Faults:
+    pairs = [(host, one[key]) for host, one in storage.tried.items() if one.get(key)]
     if len({place for _host, place in pairs}) > 1:
         yield (
             tuple(host for host, _place in pairs),
@@ -139,83 +139,83 @@ def _differ(looked: Looked, key: str, variable: str, what: str) -> Faults:
 
 
 @rule("store.foreign")
-def foreign_store(looked: Looked) -> Faults:
-    if looked.owner is None or looked.ours or looked.taken == looked.place:
+def foreign_store(storage: StorageFacts) -> Faults:
+    if storage.owner is None or storage.ours or storage.taken == storage.place:
         return
     yield (
-        tuple(looked.tried),
-        "%s belongs to another cluster: %s. Both would write the same object names." % (looked.place, owner_mark.described(looked.owner)),
-        "Set horaedb_object_store.prefix (or bucket) to one of its own, %s" % looked.take_over,
+        tuple(storage.tried),
+        "%s belongs to another cluster: %s. Both would write the same object names." % (storage.place, owner_mark.described(storage.owner)),
+        "Set horaedb_object_store.prefix (or bucket) to one of its own, %s" % storage.take_over,
     )
 
 
 @rule("store.used")
-def used_store(looked: Looked) -> Faults:
-    if not looked.of("holds") or looked.owner is not None or not looked.new or looked.taken == looked.place:
+def used_store(storage: StorageFacts) -> Faults:
+    if not storage.of("holds") or storage.owner is not None or not storage.new or storage.taken == storage.place:
         return
     yield (
-        tuple(looked.tried),
-        "the cluster is new, and there are objects in %s that carry no mark of a cluster; HoraeDB would write over them." % looked.place,
-        "Set horaedb_object_store.prefix to an empty one, remove the objects, %s" % looked.take_over,
+        tuple(storage.tried),
+        "the cluster is new, and there are objects in %s that carry no mark of a cluster; HoraeDB would write over them." % storage.place,
+        "Set horaedb_object_store.prefix to an empty one, remove the objects, %s" % storage.take_over,
     )
 
 
 @rule("store.moved")
-def moved_store(looked: Looked) -> Faults:
+def moved_store(storage: StorageFacts) -> Faults:
     """Find a new, empty storage of an existing cluster. A data node would start there without its tables and without an error."""
-    if looked.new or looked.owner is not None or looked.of("holds") is None or looked.taken == looked.place:
+    if storage.new or storage.owner is not None or storage.of("holds") is None or storage.taken == storage.place:
         return
-    former = looked.former
-    if looked.asked in former:
+    former = storage.former
+    if storage.configured in former:
         return
     # The cluster is older than the marks, and its former storage is unknown or has only changed its endpoint.
-    if looked.of("holds") and (not former or looked.place in [there.rpartition(" ")[2] for there in former]):
+    if storage.of("holds") and (not former or storage.place in [there.rpartition(" ")[2] for there in former]):
         return
     yield (
-        tuple(looked.tried),
+        tuple(storage.tried),
         "the cluster has its objects in %s, and %s doesn't carry its mark: HoraeDB would start without its tables."
-        % (former[0] if former else "another place", looked.asked),
+        % (former[0] if former else "another place", storage.configured),
         "Set horaedb_object_store back. If all objects were copied there while the cluster is stopped, copy %s as well%s"
-        % (OWNER, "." if former else "; " + looked.take_over),
+        % (OWNER, "." if former else "; " + storage.take_over),
     )
 
 
 @rule("store.copied")
-def copied_store(looked: Looked) -> Faults:
+def copied_store(storage: StorageFacts) -> Faults:
     """Find a copy that the running data nodes don't write to. The same bucket and prefix at another endpoint may be the same storage."""
-    running = [node.host for node in looked.seen.nodes if node.reachable]
-    files = [looked.states[host].runs.get("horaedb", {}) for host in running if host in looked.states]
+    running = [node.host for node in storage.seen.nodes if node.reachable]
+    files = [storage.states[host].runs.get("horaedb", {}) for host in running if host in storage.states]
     places = {_objects(file).rpartition(" ")[2] for file in files if file.get(BUCKET)}
     # For hosts outside of this run, only the mark contains the storage.
-    others = {*places, (looked.owner or {}).get("place") or looked.place} - {looked.place}
-    if looked.ours and running and others and looked.taken != looked.place:
+    others = {*places, (storage.owner or {}).get("place") or storage.place} - {storage.place}
+    if storage.ours and running and others and storage.taken != storage.place:
         yield (
-            tuple(looked.tried),
+            tuple(storage.tried),
             "%s is a copy of %s, to which the data nodes write: what they have written since it was made isn't in there."
-            % (looked.place, ", ".join(sorted(others))),
+            % (storage.place, ", ".join(sorted(others))),
             "Set horaedb_object_store back, and run horaedb.cluster.stop. Then copy the objects, set the new value, and run horaedb.cluster.site.",
         )
 
 
 @rule("wal.moved")
-def moved_wal(looked: Looked) -> Faults:
+def moved_wal(storage: StorageFacts) -> Faults:
     """Find new brokers without the cluster's WAL, which has the only copy of unflushed rows. Brokers may change, as long as the topics are there.
 
     Another HoraeDB has the same topic names, so the mark contains Kafka's cluster ID.
     """
-    brokers = str(looked.of("wal") or "").partition("Kafka ")[2].split(", ")
+    brokers = str(storage.of("wal") or "").partition("Kafka ")[2].split(", ")
     if brokers == [""]:
         return
-    texts = (file.get("analytic.wal.kafka.client.boost_brokers", "") for file in looked.files)
+    texts = (file.get("analytic.wal.kafka.client.boost_brokers", "") for file in storage.files)
     former = sorted({broker for text in texts for broker in re.findall(r'[^\[\]", ]+', text)})
     # If no data node is running, an assignment record proves that the cluster was in use and has topics.
-    proved = looked.seen.cluster is not None and looked.seen.cluster.record is not None
-    known = (looked.owner or {}).get("kafka") if looked.ours else None
-    same = not known or looked.of("kafka") in (None, known)
-    if not (former or proved) or set(former) & set(brokers) or (looked.of("topics") and same):
+    proved = storage.seen.cluster is not None and storage.seen.cluster.record is not None
+    known = (storage.owner or {}).get("kafka") if storage.ours else None
+    same = not known or storage.of("kafka") in (None, known)
+    if not (former or proved) or set(former) & set(brokers) or (storage.of("topics") and same):
         return
     yield (
-        tuple(looked.tried),
+        tuple(storage.tried),
         "the cluster has its WAL on %s, and %s have no topic of it: rows that weren't flushed would be gone."
         % ("the brokers " + ", ".join(former) if former else "other brokers", ", ".join(brokers)),
         "Set horaedb_wal back.",
@@ -223,14 +223,14 @@ def moved_wal(looked: Looked) -> Faults:
 
 
 @rule("wal.joining")
-def nodes_joining(looked: Looked) -> Faults:
+def nodes_joining(storage: StorageFacts) -> Faults:
     """Refuse to add several data nodes at once. A node that joins takes shards from others, and the next one may return them to their former owner."""
-    topology, seen = looked.topology, looked.seen
-    if topology.static or seen.cluster is None or seen.cluster.record is None:
+    topology, observed = storage.topology, storage.seen
+    if topology.static or observed.cluster is None or observed.cluster.record is None:
         return
-    known, there = live_rules.known_nodes(seen), [node.host for node in seen.nodes if node.reachable]
-    new = [node.host for node in topology.nodes if node.name not in known and node.host in looked.tried and node.host not in there]
-    owing = moved_shards.former_owners(topology, seen)
+    known, there = live_rules.known_nodes(observed), [node.host for node in observed.nodes if node.reachable]
+    new = [node.host for node in topology.nodes if node.name not in known and node.host in storage.tried and node.host not in there]
+    owing = moved_shards.former_owners(topology, observed)
     if len(new) > 1:
         yield (
             new,
@@ -247,28 +247,28 @@ def nodes_joining(looked: Looked) -> Faults:
 
 
 @rule("store.members-empty")
-def members_lost(looked: Looked) -> Faults:
+def members_lost(storage: StorageFacts) -> Faults:
     """Refuse empty members if the remote storage has data. live_rules.members_lost does the same for local disks."""
-    holds = [name for name, there in (("objects", looked.of("holds")), ("topics", looked.of("topics"))) if there]
-    if not (looked.ours and looked.fresh and holds) or looked.taken == looked.place:
+    holds = [name for name, there in (("objects", storage.of("holds")), ("topics", storage.of("topics"))) if there]
+    if not (storage.ours and storage.fresh and holds) or storage.taken == storage.place:
         return
     yield (
-        tuple(member.host for member in looked.topology.members),
+        tuple(member.host for member in storage.topology.members),
         "HoraeMeta's data directories are empty, while this cluster's storage (%s) has %s. A HoraeMeta that starts from nothing would overwrite them."
-        % (looked.place, " and ".join(holds)),
+        % (storage.place, " and ".join(holds)),
         "Restore HoraeMeta from a snapshot (docs/operations.md). If the data may go, remove the objects below the prefix, with the object %s, "
-        "and the WAL's topics." % (looked.place + "/" + OWNER),
+        "and the WAL's topics." % (storage.place + "/" + OWNER),
     )
 
 
 @rule("wal.topics")
-def used_topics(looked: Looked) -> Faults:
-    topics = looked.of("topics")
-    if not topics or not looked.new or looked.ours:
+def used_topics(storage: StorageFacts) -> Faults:
+    topics = storage.of("topics")
+    if not topics or not storage.new or storage.ours:
         return
     shown = ", ".join(topics[:4]) + (" and %d more" % (len(topics) - 4) if len(topics) > 4 else "")
     yield (
-        tuple(looked.tried),
+        tuple(storage.tried),
         "the cluster is new, and the brokers have topics of a HoraeDB already (%s). Their names carry no cluster: two would write into the same ones."
         % shown,
         "Take other brokers with horaedb_wal.kafka.client.boost_brokers: each HoraeDB cluster needs its own. If no cluster uses them any more, "
@@ -277,8 +277,8 @@ def used_topics(looked: Looked) -> Faults:
 
 
 @rule("clock.apart", WARNING)
-def clocks_apart(looked: Looked) -> Faults:
-    offsets = {host: float(one["offset"]) for host, one in looked.tried.items() if one.get("offset") is not None}
+def clocks_apart(storage: StorageFacts) -> Faults:
+    offsets = {host: float(one["offset"]) for host, one in storage.tried.items() if one.get("offset") is not None}
     if not offsets or max(offsets.values()) - min(offsets.values()) <= CLOCKS_APART:
         return
     least = min(offsets.values())
@@ -290,10 +290,10 @@ def clocks_apart(looked: Looked) -> Faults:
     )
 
 
-def claim(looked: Looked) -> Optional[Dict[str, Any]]:
+def claim(storage: StorageFacts) -> Optional[Dict[str, Any]]:
     """Return the mark to write once all rules pass. None if there is no remote object store or the mark is up to date."""
-    if looked.of("holds") is None:
+    if storage.of("holds") is None:
         return None
-    found = looked.owner if looked.ours else None
-    mark = owner_mark.mark_of(looked.topology, looked.machines, looked.running, looked.place, looked.of("kafka") or "", found)
-    return None if mark == looked.owner else mark
+    own_mark = storage.owner if storage.ours else None
+    mark = owner_mark.mark_of(storage.topology, storage.machines, storage.running, storage.place, storage.of("kafka") or "", own_mark)
+    return None if mark == storage.owner else mark

@@ -45,7 +45,7 @@ def framed(script: str) -> str:
 
 def output_of(answer: Mapping[str, Any]) -> str:
     """Return the output between the markers. `answer` has the stdout, stderr and rc of the command."""
-    found = _FRAMED.search(str(answer.get("stdout", "")))
-    if not found:
+    match = _FRAMED.search(str(answer.get("stdout", "")))
+    if not match:
         raise NoOutput(answer)
-    return found[1]
+    return match[1]

@@ -48,7 +48,7 @@ print("%(begin)s", json.dumps(cluster_info(unpacked("%(params)s"))), "%(end)s", 
 
 
 def read_cluster(action: Any, request: Mapping[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
-    """Read the cluster from the host of the task. `action`: its ActionBase. `asked`: options of the module cluster_info, whose result is returned.
+    """Read the cluster from the host of the task. `action`: its ActionBase. `request`: options of the module cluster_info, whose result is returned.
 
     If this isn't possible or fails, run the module itself, which reports the error.
     """

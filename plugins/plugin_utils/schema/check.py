@@ -242,19 +242,19 @@ def environment_problems(schema: Schema, environment: Mapping[str, Any]) -> list
     """Return the problems of the environment: unknown variables with the daemon's prefix, unreadable values, and values that a process can't have."""
     known = {**{name: key for name, (_path, key) in schema.overrides.items()}, **schema.environment}
     [other] = [schema_keys.load(daemon, schema_keys.versions(daemon)[-1]) for daemon in schema_keys.DAEMONS if daemon != schema.daemon]
-    found: list[SettingProblem] = []
+    problems: list[SettingProblem] = []
     for name, value in environment.items():
-        before = len(found)
+        before = len(problems)
         key = known.get(name)
         explanation = next((explanation for pattern, explanation in schema.wrong_environment.items() if fnmatch.fnmatchcase(name, pattern)), None)
         if key is not None:
-            found += _environment_value(schema, name, key, value)
+            problems += _environment_value(schema, name, key, value)
         elif explanation is not None:
             remedy = "Use the key %s." % explanation["use"] if "use" in explanation else ""
-            found.append(SettingProblem((name,), UNKNOWN, "%s has no effect in %s. %s" % (name, schema.name, explanation["text"]), remedy))
+            problems.append(SettingProblem((name,), UNKNOWN, "%s has no effect in %s. %s" % (name, schema.name, explanation["text"]), remedy))
         elif name in other.overrides:
             what = "%s is a variable of %s, not of %s." % (name, other.title, schema.name)
-            found.append(SettingProblem((name,), UNKNOWN, what, "Move it to %s_environment." % other.daemon))
+            problems.append(SettingProblem((name,), UNKNOWN, what, "Move it to %s_environment." % other.daemon))
         else:
             shape = name.upper().replace("-", "_")
             ours = shape.startswith(_OURS)
@@ -264,10 +264,10 @@ def environment_problems(schema: Schema, environment: Mapping[str, Any]) -> list
                 near = difflib.get_close_matches(shape.partition("_")[2], known, 1, 0.85)
             if near or ours:
                 remedy = "Did you mean %s?" % near[0] if near else "docs/configuration.md lists its variables."
-                found.append(SettingProblem((name,), UNKNOWN, "%s is not a variable of %s." % (name, schema.name), remedy))
-        if len(found) == before:
-            found += _not_given(name, value)
-    return found
+                problems.append(SettingProblem((name,), UNKNOWN, "%s is not a variable of %s." % (name, schema.name), remedy))
+        if len(problems) == before:
+            problems += _not_given(name, value)
+    return problems
 
 
 def _not_given(name: str, value: Any) -> Iterator[SettingProblem]:

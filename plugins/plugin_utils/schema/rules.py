@@ -81,14 +81,14 @@ def _meta_lease(check: Check) -> Iterator[SettingProblem]:
 
 def _etcd_files(check: Check) -> Iterator[SettingProblem]:
     names = ("etcd-ca-cert-path", "etcd-key-path", "etcd-cert-path")
-    given = [name for name in names if check.value(name)]
-    if given and check.value("enable-embed-etcd"):
+    set_names = [name for name in names if check.value(name)]
+    if set_names and check.value("enable-embed-etcd"):
         yield SettingProblem(
-            (given[0],), UNWISE, "%s has no effect, because enable-embed-etcd is true." % given[0], REMOVE
+            (set_names[0],), UNWISE, "%s has no effect, because enable-embed-etcd is true." % set_names[0], REMOVE
         )
-    elif given:
+    elif set_names:
         for name in names:
-            if name not in given:
+            if name not in set_names:
                 yield SettingProblem((name,), MISSING, "%s is missing. An external etcd needs all three files." % name)
 
 

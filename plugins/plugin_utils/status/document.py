@@ -66,28 +66,28 @@ def document(
 
     drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory.
     """
-    seen = Observation.from_dict(info["observation"])
-    overview = summary(topology, seen)
+    observed = Observation.from_dict(info["observation"])
+    overview = summary(topology, observed)
     schedule = info.get("schedule") or {}
-    away = _away(topology, seen)
-    entry = seen.cluster.entry if seen.cluster else None
+    away = _away(topology, observed)
+    entry = observed.cluster.entry if observed.cluster else None
     # An interrupted repair must be completed first, even before a downtime ends.
     cut_off = topology.static and entry is not None and entry.topology_type != "static"
     findings = [
-        *_problems(topology, seen, away),
+        *_problems(topology, observed, away),
         *_downtimes(away, cut_off),
-        *_moves(topology, seen, bool(schedule.get("frozen"))),
+        *_moves(topology, observed, bool(schedule.get("frozen"))),
         *_hosts(looks),
         *_drift(drift or ()),
-        *_snapshots(info.get("snapshot"), seen.leader is not None, now),
+        *_snapshots(info.get("snapshot"), observed.leader is not None, now),
     ]
     return {
         "schema": SCHEMA,
         "at": journal.text_of(now),
         **{name: overview[name] for name in ("cluster", "topology_type", "healthy", "simulator", "leader", "shard_total", "cures", "endpoint")},
-        "view_known": seen.cluster is not None and seen.cluster.view is not None,
-        "members": [_member(topology, seen, looks, host, member) for host, member in overview["members"].items()],
-        "nodes": [_node(topology, seen, looks, host, node) for host, node in overview["nodes"].items()],
+        "view_known": observed.cluster is not None and observed.cluster.view is not None,
+        "members": [_member(topology, observed, looks, host, member) for host, member in overview["members"].items()],
+        "nodes": [_node(topology, observed, looks, host, node) for host, node in overview["nodes"].items()],
         "findings": [asdict(finding if cut_off else _possible(finding, away)) for finding in findings],
         "procedures": schedule.get("procedures"),
         "drift": None if drift is None else [asdict(change) for change in drift],
@@ -97,8 +97,8 @@ def document(
     }
 
 
-def _member(topology: Topology, seen: Observation, looks: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
-    state, leading = seen.member(host), seen.member(seen.leader or "")
+def _member(topology: Topology, observed: Observation, looks: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
+    state, leading = observed.member(host), observed.member(observed.leader or "")
     applied = state.applied if state else None
     known = applied is not None and leading is not None and leading.applied is not None
     member = topology.member(host)
@@ -114,8 +114,8 @@ def _member(topology: Topology, seen: Observation, looks: Mapping[str, Optional[
     }
 
 
-def _node(topology: Topology, seen: Observation, looks: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
-    record = seen.cluster.record if seen.cluster else None
+def _node(topology: Topology, observed: Observation, looks: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
+    record = observed.cluster.record if observed.cluster else None
     node = topology.node(host)
     return {
         "host": host,
@@ -139,16 +139,16 @@ def _disk(looks: Mapping[str, Optional[HostLook]], host: str, path: str) -> Opti
     return asdict(disk) if disk else None
 
 
-def _away(topology: Topology, seen: Observation) -> Downtimes:
+def _away(topology: Topology, observed: Observation) -> Downtimes:
     """Return the planned downtimes. In dynamic topology, skip data nodes that were removed, because their downtime can't be ended."""
-    noted = seen.cluster.downtimes if seen.cluster else {}
+    noted = observed.cluster.downtimes if observed.cluster else {}
     return {host: one for host, one in sorted(noted.items()) if topology.static or topology.node(host)}
 
 
-def _problems(topology: Topology, seen: Observation, away: Downtimes) -> Iterator[StatusFinding]:
+def _problems(topology: Topology, observed: Observation, away: Downtimes) -> Iterator[StatusFinding]:
     # A node in a planned downtime isn't a problem. Shards that no node serves are reported separately.
-    meant = [checks.node_problem(topology, seen, host) for host in away]
-    for problem in checks.problems(topology, seen):
+    meant = [checks.node_problem(topology, observed, host) for host in away]
+    for problem in checks.problems(topology, observed):
         if problem not in meant:
             yield StatusFinding(ERROR, problem.host, problem.text, REMEDIES.get(problem.kind, ""), problem.kind)
 
@@ -167,14 +167,14 @@ def _possible(finding: StatusFinding, away: Downtimes) -> StatusFinding:
     return replace(finding, remedy="%s Before that, run %s." % (finding.remedy, END % next(iter(away))))
 
 
-def _moves(topology: Topology, seen: Observation, frozen: bool) -> Iterator[StatusFinding]:
+def _moves(topology: Topology, observed: Observation, frozen: bool) -> Iterator[StatusFinding]:
     """Yield the findings about moved shards in dynamic topology."""
     if frozen:
         what = "HoraeMeta's scheduler is frozen, so the shards of a failed data node stay unavailable"
         yield StatusFinding(WARNING, None, what, "Unfreeze it with the module horaedb.cluster.shard. A change of leader also unfreezes it.", "frozen")
-    for host in moved_shards.former_owners(topology, seen):
+    for host in moved_shards.former_owners(topology, observed):
         # A stopped node doesn't need a restart.
-        if host in seen.silent_nodes:
+        if host in observed.silent_nodes:
             continue
         what = "it gave shards to other data nodes, and HoraeDB may lose rows if one returns before the next restart"
         yield StatusFinding(WARNING, host, what, "Run horaedb.cluster.site, which restarts it.", "gave-shards")

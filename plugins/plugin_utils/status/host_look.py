@@ -31,7 +31,7 @@ for line in $shown; do
   folder=${line#*=} manifest=''
   folder=${folder%%/environment *}
   [ ! -r "$folder/%(manifest)s" ] || read -r manifest <"$folder/%(manifest)s"
-  # Not with echo: that of Debian's shell makes two lines of a \\n in it.
+  # Don't use echo: dash would expand a \\n in it.
   printf 'manifest=%%s %%s\\n' "$folder" "$manifest"
 done
 set +f
@@ -78,14 +78,14 @@ class HostLook:
 
 def units(topology: Topology, host: str) -> list[str]:
     """Return the units of the host's daemons. Missing units would cost time, because systemd searches for them on each call."""
-    return [unit for found, of_it in ((topology.member(host), MEMBER_UNITS), (topology.node(host), NODE_UNITS)) if found for unit in of_it]
+    return [unit for daemon, of_it in ((topology.member(host), MEMBER_UNITS), (topology.node(host), NODE_UNITS)) if daemon for unit in of_it]
 
 
 def directories(topology: Topology, host: str) -> list[str]:
     """Return the data directories, whose disks are checked. WAL and object store may be on other disks or in remote storage."""
     member, node = topology.member(host), topology.node(host)
-    found = [*([member.data_dir] if member else []), *([node.data_dir, node.store_dir, node.wal_dir] if node else [])]
-    return list(dict.fromkeys(os.path.normpath(path) for path in found if path))
+    paths = [*([member.data_dir] if member else []), *([node.data_dir, node.store_dir, node.wal_dir] if node else [])]
+    return list(dict.fromkeys(os.path.normpath(path) for path in paths if path))
 
 
 def outermost(paths: Sequence[str]) -> list[str]:
@@ -111,8 +111,8 @@ def parse(stdout: str) -> HostLook:
             folder, _brace, manifest = value.partition(" {")
             versions[folder.strip()] = _version("{" + manifest)
         elif name == "disk":
-            if found := _DISK.match(value):
-                disks[found["path"]] = Disk(int(found["free"]) * 1024, int(found["total"]) * 1024)
+            if match := _DISK.match(value):
+                disks[match["path"]] = Disk(int(match["free"]) * 1024, int(match["total"]) * 1024)
         elif line:
             blocks[-1][name] = value
         else:

@@ -29,7 +29,7 @@ NO_BARRIER = {"nobarrier", "barrier=0"}
 NOT_A_DISK = {"tmpfs": "is in memory and lost after a reboot", **dict.fromkeys(("nfs", "nfs4", "cifs"), "is a network file system")}
 
 _SCRIPT = """export LC_ALL=C
-echo asked=%(asked)f
+echo sent=%(sent)f
 date +clock=%%s.%%N
 echo "name=$(uname -n)"
 echo "machine=$(cat /etc/machine-id 2>/dev/null)"
@@ -86,7 +86,7 @@ class HostSurvey:
 
 def command(paths: Iterable[str], now: float) -> str:
     """Return the script. now: the controller's time in seconds, which the script prints for comparison."""
-    return _SCRIPT % {"asked": now, "paths": " ".join(shlex.quote(path) for path in paths), "bytes": BYTES, "writes": WRITES}
+    return _SCRIPT % {"sent": now, "paths": " ".join(shlex.quote(path) for path in paths), "bytes": BYTES, "writes": WRITES}
 
 
 def parse(stdout: str) -> HostSurvey:
@@ -100,11 +100,11 @@ def parse(stdout: str) -> HostSurvey:
             disks[path] = DiskSeen(kind, int(total) * 1024, int(free) * 1024, _each(took), values.pop("place", ""), values.pop("mounted", ""))
         else:
             values[name] = value
-    if not {"asked", "clock"} <= set(values):
+    if not {"sent", "clock"} <= set(values):
         raise ValueError("the output is %r" % stdout[-200:])
     chosen = re.search(r"\[(\w+)\]", values.get("huge", ""))
     return HostSurvey(
-        ahead=float(values["clock"]) - float(values["asked"]),
+        ahead=float(values["clock"]) - float(values["sent"]),
         synchronized={"yes": True, "no": False}.get(values.get("synchronized", "")),
         memory_bytes=int(values.get("MemTotal", 0)) * 1024,
         available_bytes=int(values.get("MemAvailable", 0)) * 1024,

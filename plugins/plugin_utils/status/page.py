@@ -82,7 +82,7 @@ def page(document: Mapping[str, Any]) -> str:
 
 def _sections(document: Mapping[str, Any]) -> dict[str, list[Element]]:
     operations = [journal.JournalEntry.from_json(json.dumps(entry)) for entry in document["journal"]]
-    found = {
+    sections = {
         "Findings": [_findings(document["findings"])],
         "Topology": [_wide("Topology", drawing(document)), _legend()],
         "Members": [_table("Members", table.MEMBERS, map(table.member_row, document["members"]))],
@@ -91,7 +91,7 @@ def _sections(document: Mapping[str, Any]) -> dict[str, list[Element]]:
         "Operations": [_table("Operations", ("since", "what", "who", "result", "seconds", ""), map(_operation, reversed(operations)), 6)],
         "Outages of the leader": [_paragraph(one) for one in document["cures"]] or [_paragraph("There is no recorded outage.")],
     }
-    return found if operations else {name: content for name, content in found.items() if name != "Operations"}
+    return sections if operations else {name: content for name, content in sections.items() if name != "Operations"}
 
 
 def _services(document: Mapping[str, Any]) -> Iterator[Sequence[str]]:

@@ -24,21 +24,21 @@ def findings(surveys: Mapping[str, HostSurvey], tried: Tried) -> list[StatusFind
     hosts: dict[tuple[str, str, str], list[str]] = {}
     for one in host_survey.findings(surveys):
         hosts.setdefault((one.severity, one.what, one.remedy), []).append(one.host or "")
-    found = [StatusFinding(severity, ", ".join(named), what, remedy) for (severity, what, remedy), named in hosts.items()]
+    problems = [StatusFinding(severity, ", ".join(named), what, remedy) for (severity, what, remedy), named in hosts.items()]
     for fault in connection_rules.problems(tried):
         target = ", ".join(fault.hosts)
         # The sentence names the source hosts too, so the table would not add the target by itself.
-        found.append(StatusFinding(fault.severity, target, "%s: %s" % (target, fault.what.rstrip(".")), fault.change))
-    return sorted(found, key=lambda one: one.severity != ERROR)
+        problems.append(StatusFinding(fault.severity, target, "%s: %s" % (target, fault.what.rstrip(".")), fault.change))
+    return sorted(problems, key=lambda one: one.severity != ERROR)
 
 
 def lines(surveys: Mapping[str, HostSurvey], tried: Tried) -> list[str]:
     head = ("host", "clock", "memory", "available", "swap", "directory", "which is", "free", "one write")
     rows = [head, *(row for item in surveys.items() for row in _host(*item))]
-    found = findings(surveys, tried)
+    problems = findings(surveys, tried)
     all_of_them, failed = sum(one["tried"] for one in tried.values()), sum(len(one["unreached"]) for one in tried.values())
     text = [*table.columns(rows), "", *table.columns([*_matrix(tried)]), "", "%d of %d connections work" % (all_of_them - failed, all_of_them)]
-    return text + [table.finding_line(vars(one)) for one in found]
+    return text + [table.finding_line(vars(one)) for one in problems]
 
 
 def _host(host: str, seen: HostSurvey) -> Iterator[Sequence[str]]:

@@ -25,14 +25,14 @@ class SiteChange:
 
 
 def changes(results: Foreseen) -> list[SiteChange]:
-    found = []
+    planned = []
     for host, daemons in results.items():
         for daemon, result in daemons.items():
             if result.get("failed"):
-                found.append(SiteChange(host, daemon, str(result.get("msg", "")), known=False))
+                planned.append(SiteChange(host, daemon, str(result.get("msg", "")), known=False))
             elif result.get("changed") or result.get("stale"):
-                found.append(SiteChange(host, daemon, _what(result)))
-    return found
+                planned.append(SiteChange(host, daemon, _what(result)))
+    return planned
 
 
 def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int]) -> list[str]:

@@ -117,8 +117,8 @@ def _version(entry: Mapping[str, Any]) -> str:
 
 
 def version(entry: Mapping[str, Any]) -> str:
-    found = _VERSION.search(entry.get("version") or "")
-    return found.group(0) if found else ""
+    match = _VERSION.search(entry.get("version") or "")
+    return match.group(0) if match else ""
 
 
 def _service(service: Optional[Mapping[str, Any]]) -> tuple[str, str, str]:

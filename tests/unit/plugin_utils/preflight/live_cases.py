@@ -167,7 +167,7 @@ class LiveCase:
     def judged(self) -> list[Finding]:
         built = Case(self.name, {}, members=self.members, nodes=self.nodes).built()
         assert built.unreadable == []
-        return model_rules.findings(registry.LIVING, with_former_places(built.topology, runs(self.states)), self.see(living()), self.states)
+        return model_rules.findings(registry.RUNNING, with_former_places(built.topology, runs(self.states)), self.see(living()), self.states)
 
 
 DYNAMIC: Changes = {"*": {"horaemeta_topology_type": "dynamic"}}

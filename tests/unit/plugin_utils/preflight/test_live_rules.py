@@ -9,7 +9,13 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import errors
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtime
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import living_check, model_rules, registry, run_rules, running_rules
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
+    cluster_check,
+    model_rules,
+    registry,
+    run_rules,
+    running_rules,
+)
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.live_rules import away, expected, may_end, overtaken
 
 from tests.unit.helpers.model_inventory import Case, check, good
@@ -42,9 +48,9 @@ def test_a_cluster_that_is_down_starts_without_the_member_that_lost_its_disk() -
     there = {host: one for host, one in case.states.items() if host != "meta3"}
     topology = good()
     down = case.see(living())
-    assert model_rules.findings(registry.LIVING, topology, down, there) == []
+    assert model_rules.findings(registry.RUNNING, topology, down, there) == []
     assert run_rules.limit(topology, there) == [] and away(topology, ["meta1", "meta2", "meta3"], list(there)) == ["meta3"]
-    found = model_rules.findings(registry.LIVING, topology, living(), case.states)
+    found = model_rules.findings(registry.RUNNING, topology, living(), case.states)
     assert [one.rule for one in found] == ["live.member-empty"] and expected(found, topology, living(), ["meta3"]) == []
 
 
@@ -62,8 +68,8 @@ def test_both_daemons_on_one_host_are_not_two_machines() -> None:
     one = {"one": {"ansible_host": "192.0.2.10"}}
     built = Case("standalone", {}, start=(one, one)).built()
     down = Observation((), ())
-    assert model_rules.findings(registry.LIVING, built.topology, down, {"one": state("one", member_holds=False)}) == []
-    lost = model_rules.findings(registry.LIVING, built.topology, down, {"one": state("one", member_holds=False, node_holds=True)})
+    assert model_rules.findings(registry.RUNNING, built.topology, down, {"one": state("one", member_holds=False)}) == []
+    lost = model_rules.findings(registry.RUNNING, built.topology, down, {"one": state("one", member_holds=False, node_holds=True)})
     check(lost, {"data.members-empty": {"one"}}, ["one"])
 
 
@@ -127,7 +133,7 @@ def test_only_a_cluster_that_was_never_in_use_is_made_again(see: Callable[[Obser
     changed = Case("address", {}, members={"meta1": {"horaemeta_address": "192.0.2.99"}}).built().topology
     unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore")
     args = {**{name: {} for name in unused}, "deploy": True, "start_over": True}
-    judged = living_check.judge(changed, see(living()), hosts, args, living_check.Run(list(hosts), False, 5, ""))
+    judged = cluster_check.judge(changed, see(living()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
     assert bool(judged.returned["start_over"]) is starts_over
     assert ("live.member-address" in [finding.rule for finding in judged.findings]) is not starts_over
     if starts_over:

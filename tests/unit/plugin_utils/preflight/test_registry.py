@@ -65,5 +65,5 @@ def test_every_rule_is_broken_on_its_own_account() -> None:
     rows = [*static_cases.CASES, *live_cases.CASES, *host_cases.CASES]
     broken = {next(iter(case.found)) for case in rows if case.words}
     assert broken - {rule.id for rule in registry.SETTINGS} == hosts | values | {
-        rule.id for rule in (*model_rules.TOPOLOGY, *registry.LIVING)
+        rule.id for rule in (*model_rules.TOPOLOGY, *registry.RUNNING)
     }

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Finding, Rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage import directory_checks, object_store_checks, wal_checks
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import model_rules, registry, storage_rules
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.storage_rules import Looked, claim, reported
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.storage_rules import StorageFacts, claim, reported
 
 from tests.unit.helpers.model_inventory import MEMBERS, NODES, good
 from tests.unit.plugin_utils.preflight.live_cases import living, silent, states
@@ -26,13 +26,13 @@ EMPTY = {"store": STORE, "wal": "Kafka k:9092", "holds": False, "owner": None, "
 NEW = {**states(*MEMBERS, member_holds=False), **states(*NODES, node_holds=False)}
 
 
-def looked(seen: Any = None, hosts: Any = None, taken: str = "", **found: Any) -> Looked:
+def looked(seen: Any = None, hosts: Any = None, taken: str = "", **found: Any) -> StorageFacts:
     """A cluster of which nothing is there yet, unless `seen` and `hosts` say otherwise; all nodes found the same."""
     there = silent(living()) if seen is None else seen
-    return Looked(TOPOLOGY, there, NEW if hosts is None else hosts, {host: {**EMPTY, **found} for host in NODES}, taken)
+    return StorageFacts(TOPOLOGY, there, NEW if hosts is None else hosts, {host: {**EMPTY, **found} for host in NODES}, taken)
 
 
-def mark(look: Looked) -> dict[str, Any]:
+def mark(look: StorageFacts) -> dict[str, Any]:
     written = claim(look)
     assert written is not None
     return written
@@ -71,7 +71,7 @@ def stopped() -> Any:
     return replace(seen, nodes=tuple(replace(node, reachable=False) for node in seen.nodes))
 
 
-def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> Looked:
+def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> StorageFacts:
     """A living cluster of dynamic topology, and these data nodes that it doesn't know yet."""
     new = tuple(replace(TOPOLOGY.nodes[0], host=host, server_addr="192.0.2.%d" % (20 + int(host[2:]))) for host in hosts)
     seen = living()
@@ -84,7 +84,7 @@ def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> Looked:
 @dataclass(frozen=True)
 class Case:
     name: str
-    look: Looked
+    look: StorageFacts
     rules: Sequence[str] = ()
     words: Sequence[str] = field(default_factory=list)
 
@@ -188,7 +188,7 @@ LET_THROUGH = [
 ]
 
 
-def problems(look: Looked) -> list[Finding]:
+def problems(look: StorageFacts) -> list[Finding]:
     return reported(look) + model_rules.findings(registry.STORAGE, look)
 
 

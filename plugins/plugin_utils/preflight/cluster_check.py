@@ -39,7 +39,7 @@ class Run:
 
 
 @dataclass(frozen=True)
-class Judged:
+class Verdict:
     """The result. `unseen`: findings about hosts that must be checked first. `returned`: additional fields of the module's result."""
 
     findings: Sequence[Finding]
@@ -47,57 +47,57 @@ class Judged:
     returned: Mapping[str, Any]
 
 
-def judge(topology: Topology, seen: Observation, states: Mapping[str, HostState], args: Mapping[str, Any], this_run: Run) -> Judged:
+def judge(topology: Topology, observed: Observation, states: Mapping[str, HostState], args: Mapping[str, Any], this_run: Run) -> Verdict:
     """Run all rules that need the running cluster. `args`: the options of the module topology_check."""
     returned: dict[str, Any] = {}
-    judged = model_rules.findings(registry.LIVING, topology, seen, states)
-    ended = live_rules.may_end(topology, seen, args["downtimes"], this_run.hosts)
-    found = [finding for finding in judged if finding.rule != live_rules.downtime.id or not set(finding.hosts) <= set(ended)]
+    all_findings = model_rules.findings(registry.RUNNING, topology, observed, states)
+    ended = live_rules.may_end(topology, observed, args["downtimes"], this_run.hosts)
+    findings = [finding for finding in all_findings if finding.rule != live_rules.downtime.id or not set(finding.hosts) <= set(ended)]
     if args["repair"]:
         # A downtime can't be ended before the interrupted repair.
-        cut_off = [live_rules.downtime.id] if any(finding.rule == live_rules.topology_type.id for finding in found) else []
-        found = [finding for finding in found if finding.rule not in (*live_rules.PENDING, *cut_off)]
-    found = live_rules.expected(found, topology, seen, args["replaced"])
+        cut_off = [live_rules.downtime.id] if any(finding.rule == live_rules.topology_type.id for finding in findings) else []
+        findings = [finding for finding in findings if finding.rule not in (*live_rules.PENDING, *cut_off)]
+    findings = live_rules.expected(findings, topology, observed, args["replaced"])
     moving = running_rules.moving(topology, states, args["moved"])
     returned["moving"] = [one.to_dict() for one in moving]
-    found = running_rules.without_moves(found, moving)
+    findings = running_rules.without_moves(findings, moving)
     if args["restore"]:
         # Empty members are the reason for a restore, and run_rules.restore checks missing hosts.
-        found = [finding for finding in found if finding.rule not in (live_rules.members_lost.id, live_rules.hosts_left_out.id)]
-        found += run_rules.restore(topology, seen, this_run.hosts)
+        findings = [finding for finding in findings if finding.rule not in (live_rules.members_lost.id, live_rules.hosts_left_out.id)]
+        findings += run_rules.restore(topology, observed, this_run.hosts)
     if args["deploy"]:
-        found += run_rules.forks(topology, seen, this_run.forks)
-        found += run_rules.limit(topology, states, args["replaced"]) if this_run.limited else []
+        findings += run_rules.forks(topology, observed, this_run.forks)
+        findings += run_rules.limit(topology, states, args["replaced"]) if this_run.limited else []
         # A repair or a restore completes the interrupted restore.
-        found += run_rules.restored(states) if not (args["repair"] or args["restore"]) else []
+        findings += run_rules.restored(states) if not (args["repair"] or args["restore"]) else []
     if args["storage"]:
-        looked = storage_rules.Looked(topology, seen, states, args["storage"], this_run.taken)
-        found += storage_rules.reported(looked) + model_rules.findings(registry.STORAGE, looked)
-        returned["claim"] = storage_rules.claim(looked)
-    found += connection_rules.problems(args["connections"])
+        storage = storage_rules.StorageFacts(topology, observed, states, args["storage"], this_run.taken)
+        findings += storage_rules.reported(storage) + model_rules.findings(registry.STORAGE, storage)
+        returned["claim"] = storage_rules.claim(storage)
+    findings += connection_rules.problems(args["connections"])
     returned["new_hosts"] = host_state.new_hosts(topology, states)
     returned["start_over"] = {}
-    if args["start_over"] and live_rules.never_succeeded(topology, seen, states):
-        kept = [finding for finding in found if finding.rule not in live_rules.FROM_BEFORE]
-        returned["start_over"] = running_rules.data_directories(topology, states) if len(kept) < len(found) else {}
-        found = kept
+    if args["start_over"] and live_rules.never_succeeded(topology, observed, states):
+        kept = [finding for finding in findings if finding.rule not in live_rules.FROM_BEFORE]
+        returned["start_over"] = running_rules.data_directories(topology, states) if len(kept) < len(findings) else {}
+        findings = kept
     # Without --limit, an unchecked host belongs to another play. The role preflight checks it next.
-    unseen = [] if this_run.limited else [finding for finding in found if finding.rule == live_rules.hosts_left_out.id]
+    unseen = [] if this_run.limited else [finding for finding in findings if finding.rule == live_rules.hosts_left_out.id]
     if args["deploy"]:
-        unseen += [finding for finding in live_rules.overtaken(found, seen) if not set(finding.hosts) & set(args["seen_again"])]
-    return Judged([finding for finding in found if finding not in unseen], unseen, returned)
+        unseen += [finding for finding in live_rules.overtaken(findings, observed) if not set(finding.hosts) & set(args["seen_again"])]
+    return Verdict([finding for finding in findings if finding not in unseen], unseen, returned)
 
 
-def facts(topology: Topology, seen: Observation, run_hosts: Sequence[str]) -> dict[str, Any]:
+def facts(topology: Topology, observed: Observation, run_hosts: Sequence[str]) -> dict[str, Any]:
     """Return the facts about the running cluster that the module always returns, even if the topology is refused."""
-    down = live_rules.down(topology, seen)
+    down = live_rules.down(topology, observed)
     return {
-        "lives": live_rules.lives(seen),
-        "leader": seen.leader,
-        "hung": list(seen.hung),
+        "lives": live_rules.lives(observed),
+        "leader": observed.leader,
+        "hung": list(observed.hung),
         "down": down,
-        "silent_nodes": list(seen.silent_nodes),
+        "silent_nodes": list(observed.silent_nodes),
         "away": live_rules.away(topology, down, run_hosts),
-        "former_owners": list(moved_shards.former_owners(topology, seen, seen.silent_nodes)),
-        "lost": sorted(plan.plan(topology, seen).lost),
+        "former_owners": list(moved_shards.former_owners(topology, observed, observed.silent_nodes)),
+        "lost": sorted(plan.plan(topology, observed).lost),
     }

@@ -19,7 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host
 
 
 @dataclass(frozen=True)
-class HostsSaid:
+class HostAnswers:
     """The answers of all hosts. in_use: the topology with the current addresses of the daemons. looks: the hosts of this run, None if unreachable.
 
     drift: the changes that site.yml would make; None if the roles haven't run in check mode.
@@ -38,15 +38,15 @@ def _output(answer: Mapping[str, Any]) -> str:
         return ""
 
 
-def hosts_said(topology: Topology, hostvars: Mapping[str, Any], expected: Collection[str], registered: str) -> HostsSaid:
-    """Collect the answers. asked: the hosts of this run. registered: the variable with the result of the filter status_command."""
+def collect_answers(topology: Topology, hostvars: Mapping[str, Any], expected: Collection[str], registered: str) -> HostAnswers:
+    """Collect the answers. expected: the hosts of this run. registered: the variable with the result of the filter status_command."""
     # Read hostvars once per host, because Ansible merges a host's variables on every access.
     known = {host: hostvars[host] for host in topology.hosts}
     answers = {host: answer for host in known if (answer := _output(known[host].get(registered) or {}))}
     foreseen = role_results.daemon_results(known, topology.hosts)
     compared = any(result for daemons in foreseen.values() for result in daemons.values())
-    return HostsSaid(
-        host_state.with_former_places(topology, {host: host_state.runs_of(said) for host, said in answers.items()}),
+    return HostAnswers(
+        host_state.with_former_places(topology, {host: host_state.runs_of(text) for host, text in answers.items()}),
         {host: host_look.parse(answers[host]) if host in answers else None for host in topology.hosts if host in expected},
         site_plan.changes(foreseen) if compared else None,
     )
