@@ -24,7 +24,7 @@ def _up(options: argparse.Namespace) -> None:
 
 def _down(options: argparse.Namespace) -> None:
     if options.all == (options.name is not None):
-        raise LabError("say the name of one lab, or --all")
+        raise LabError("give the name of one lab, or --all")
     for lab in hosts.labs_here() if options.all else [Lab(options.name)]:
         hosts.down(lab)
 
@@ -89,13 +89,13 @@ def _clean(_options: argparse.Namespace) -> None:
 
 
 def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="python3 -m lab", description="Hosts out of containers, and the commands that use them.")
+    parser = argparse.ArgumentParser(prog="python3 -m lab", description="Container hosts, and the commands that use them.")
     commands = parser.add_subparsers(dest="action", required=True, metavar="COMMAND")
 
     def distro(command: argparse.ArgumentParser) -> None:
         command.add_argument("--distro", choices=recipe.DISTROS, default=recipe.default_distro())
 
-    command = commands.add_parser("setup", help="make sure of everything that a demo or a test needs")
+    command = commands.add_parser("setup", help="install everything that a demo or a test needs")
     command.add_argument("--for", dest="purpose", choices=sorted(environment.REQUIREMENTS), default="demo")
     command.set_defaults(run=_setup)
 
@@ -110,13 +110,13 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; default: all")
     command.add_argument("--suite", choices=stages.SUITES, help="if no stage is named: the stages of `make test` (quick) or `make test-all` (rest)")
     command.add_argument("--scenario", action="append", default=[], metavar="NAME", help="one Molecule scenario; repeat it")
-    command.add_argument("--keep-going", action="store_true", help="go on with the next stage after a failure")
-    command.add_argument("--minutes", type=int, help="how long it may take, for more than the usual: HORAE_KILLS=all, HORAE_FAULTS=all")
+    command.add_argument("--keep-going", action="store_true", help="continue with the next stage after a failure")
+    command.add_argument("--minutes", type=int, help="time limit for longer tests: HORAE_KILLS=all, HORAE_FAULTS=all")
     command.set_defaults(run=_test)
 
     commands.add_parser("docs", help="write the reference of modules and roles into build/docs").set_defaults(run=_docs)
 
-    commands.add_parser("clean", help="remove all that the other commands made").set_defaults(run=_clean)
+    commands.add_parser("clean", help="remove everything that the other commands made").set_defaults(run=_clean)
 
     command = commands.add_parser("image", help="make the image of a lab host")
     distro(command)
@@ -125,8 +125,8 @@ def _parser() -> argparse.ArgumentParser:
     command = commands.add_parser("up", help="bring a lab to exactly these hosts and write its inventory")
     command.add_argument("name")
     command.add_argument("--host", action="append", default=[], metavar="NAME:GROUP,...", help="a host and its inventory groups; repeat it")
-    command.add_argument("--without-python", action="append", default=[], metavar="NAME", help="take Python away from this host; repeat it")
-    command.add_argument("--inventory", type=Path, metavar="FILE", help="where to write the inventory; the lab's own folder if not said")
+    command.add_argument("--without-python", action="append", default=[], metavar="NAME", help="remove Python from this host; repeat it")
+    command.add_argument("--inventory", type=Path, metavar="FILE", help="where to write the inventory; default: the lab's folder")
     distro(command)
     command.set_defaults(run=_up)
 

@@ -83,5 +83,5 @@ def sources_for(distro: str) -> list[Source]:
     if release.get("ID") != "debian":
         return []
     files = [APT / "sources.list", *sorted((APT / "sources.list.d").glob("*"))]
-    found = [source for path in files if path.suffix in (".list", ".sources") and path.is_file() for source in parse(path.name, path.read_text())]
-    return for_distro(found, release.get("VERSION_CODENAME", ""), distro)
+    sources = [source for path in files if path.suffix in (".list", ".sources") and path.is_file() for source in parse(path.name, path.read_text())]
+    return for_distro(sources, release.get("VERSION_CODENAME", ""), distro)

@@ -49,7 +49,7 @@ def _install_and_load(context: Context, archive: Path, folder: Path) -> None:
     playbook = ("ansible-playbook", "--inventory", str(ROOT / "inventories" / "cluster"))
     # One command for all playbooks: three commands for each playbook take ten times as long.
     for wanted in (["--syntax-check"], ["--list-hosts", "--list-tasks", "--list-tags"]):
-        context.tell(f"{' '.join(wanted)} of {', '.join(playbooks(installed))}")
+        context.log(f"{' '.join(wanted)} of {', '.join(playbooks(installed))}")
         context.call(*playbook, *wanted, *playbooks(installed), cwd=folder, extra=outside, quiet=True)
 
 

@@ -16,10 +16,10 @@ VARIABLES = ("HORAE_META_BIN", "HORAE_DB_BIN")
 
 def ensure(python: str) -> Mapping[str, str]:
     """Build the simulators for variables that aren't set. Return the variables that are set, with absolute paths."""
-    given = {name: os.environ[name] for name in VARIABLES if os.environ.get(name)}
-    for name, path in given.items():
+    paths = {name: os.environ[name] for name in VARIABLES if os.environ.get(name)}
+    for name, path in paths.items():
         if not Path(path).is_file():
             raise LabError(f"{name} names {path}, and there is no such file")
-    if len(given) < len(VARIABLES):
+    if len(paths) < len(VARIABLES):
         run([python, str(ROOT / "tests" / "simulator" / "build.py"), str(BUILD)])
-    return {name: str(Path(path).resolve()) for name, path in given.items()}
+    return {name: str(Path(path).resolve()) for name, path in paths.items()}

@@ -16,7 +16,7 @@ MADE_IN_CACHE = (
     *("labs", "venv-demo-*", "venv-test-*", "venv-core-*", "venv-bench-*", "uv", "code", "tools", "ansible-test"),
     *("sanity-*", "image-*", "tools-*", "wheels-*", "kafka-*", ".*.lock"),
 )
-LEFT = "left: Debian packages that were installed, and the kernel's limit on inotify instances where it was raised"
+LEFT = "left: Debian packages that were installed, and the kernel's limit on inotify instances if it was raised"
 
 
 def _remove(paths: Iterable[Path]) -> None:

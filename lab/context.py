@@ -29,14 +29,14 @@ class Context:
         path = self.variables["PATH"].replace(str(self.bin_folder), str(bin_folder), 1)
         return replace(self, bin_folder=bin_folder, variables={**self.variables, "PATH": path, "VIRTUAL_ENV": str(bin_folder.parent)})
 
-    def tell(self, line: str) -> None:
+    def log(self, line: str) -> None:
         if self.output:
             print(line, file=self.output, flush=True)
         else:
             say(line)
 
     def exit_code(self, *argv: str, cwd: Path = ROOT, extra: Optional[Mapping[str, str]] = None) -> int:
-        self.tell(f"$ {' '.join(argv)}")
+        self.log(f"$ {' '.join(argv)}")
         program = str(self.bin_folder / argv[0]) if (self.bin_folder / argv[0]).exists() else argv[0]
         environment = {**self.variables, **(extra or {})}
         priority = ["nice", "-n", str(NICENESS)] if self.background else []

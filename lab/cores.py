@@ -37,7 +37,7 @@ class Core:
         return f"ansible-core {self.version} is not tried: it needs Python {'.'.join(map(str, self.oldest_python))} or newer, and PATH has none"
 
     def _venv(self, python: str) -> Path:
-        """Return the path of the environment. Its name contains a hash of its contents, like that of the test environment."""
+        """Return the path of the environment. Its name contains a hash of its contents, like the test environment's name."""
         content = REQUIREMENTS.read_bytes() + python.encode() + sys.version.encode()
         return CACHE / f"venv-core-{self.version}-{hashlib.sha256(content).hexdigest()[:10]}"
 
@@ -55,6 +55,6 @@ def contexts(context: Context) -> Iterator[Context]:
     for core in OTHERS:
         bin_folder = core.bin_folder()
         if bin_folder is None:
-            context.tell(core.not_tried())
+            context.log(core.not_tried())
         else:
             yield context.of(bin_folder)

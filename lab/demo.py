@@ -79,7 +79,7 @@ def run() -> None:
     _play(ROOT / "playbooks" / "status.yml", bin_folder, variables)
     address = hosts.find(LAB, NODES[0].name).address
     say("\n" + kind_banner(_is_simulator(address)))
-    say(f"\nReady after {time.monotonic() - started:.0f} s. Ask it something:\n")
+    say(f"\nReady after {time.monotonic() - started:.0f} s. Try these queries:\n")
     say("  " + query_command(address, "SHOW TABLES"))
     say("  " + query_command(address, "SELECT * FROM horaedb_cluster_smoke LIMIT 5"))
-    say("\nA shell on a host: python3 -m lab ssh demo db1      Take it all away: make clean, or only the hosts: python3 -m lab down demo")
+    say("\nA shell on a host: python3 -m lab ssh demo db1      Remove everything: make clean, or only the hosts: python3 -m lab down demo")

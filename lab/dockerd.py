@@ -95,28 +95,28 @@ def ensure() -> None:
         _start()
 
 
-def _of_others() -> str:
+def _foreign_objects() -> str:
     """List what other users would lose if the engine stopped; "" if nothing. Stopped containers, images and volumes are lost only if they are in memory."""
     if not IN_MEMORY.exists():
-        found = {"containers": engine.docker("ps", "--quiet").split()}
+        objects = {"containers": engine.docker("ps", "--quiet").split()}
     else:
         images = engine.docker("image", "ls", "--format", "{{.Repository}}").split()
-        found = {
+        objects = {
             "containers": engine.docker("ps", "--all", "--quiet").split(),
             "images": [name for name in images if name != recipe.REPOSITORY],
             # Lab hosts leave no volumes behind.
             "volumes": engine.docker("volume", "ls", "--quiet").split(),
         }
-    return ", ".join(f"{len(names)} {kind}" for kind, names in found.items() if names)
+    return ", ".join(f"{len(names)} {kind}" for kind, names in objects.items() if names)
 
 
 def stop_if_started_here() -> str:
-    """Stop the engine if the lab started it and nobody else uses it. Return a message for the user."""
+    """Stop the engine if the lab started it and nothing else uses it. Return a message for the user."""
     pid = _started_here()
     if pid is None:
         PID_FILE.unlink(missing_ok=True)
         return "no engine was started by the lab"
-    others = _of_others()
+    others = _foreign_objects()
     if others:
         return f"dockerd (pid {pid}) goes on: it has what is not of this checkout's labs: {others}"
     os.kill(pid, signal.SIGTERM)

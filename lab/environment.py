@@ -33,9 +33,9 @@ CORES = "cores"
 
 
 def _suitable_python() -> str:
-    found = venvs.find_python(OLDEST_PYTHON)
-    if found:
-        return found
+    python = venvs.find_python(OLDEST_PYTHON)
+    if python:
+        return python
     wanted = ".".join(map(str, OLDEST_PYTHON))
     raise LabError(f"ansible-core needs Python {wanted} or newer on this machine; {sys.executable} is {sys.version.split()[0]}: install python{wanted}")
 
@@ -97,7 +97,7 @@ def _missing_packages(purpose: str, parts: Collection[str], distro: str) -> dict
         if shutil.which("mmdebstrap") is None and not image.exists(distro):
             missing["mmdebstrap"] = "makes the image of the hosts from Debian packages"
         if purpose == "test" and shutil.which("ps") is None:
-            missing["procps"] = "the tests look with ps for what a run of Ansible has started, to end it"
+            missing["procps"] = "the tests find Ansible's child processes with ps"
     if TOOL in parts and shutil.which("ip") is None:
         missing["iproute2"] = "the contract tests make a network of their own"
     if BROWSER in parts and shutil.which("chromium") is None:

@@ -1,7 +1,6 @@
-"""Runs on the hosts of the tests, whenever Python starts there: keeps what it compiles out of the archives in which Ansible sends its modules.
+"""Cache the bytecode of Ansible's module archives. Runs at each start of Python on the test hosts.
 
-That is two thirds of an execution's processor time, and the same at every one. Where the folder isn't, as on the hosts of the demo, each compiles
-its own, as an operator's do.
+Compiling takes two thirds of a module's processor time. If the cache folder is missing, as on the demo's hosts, nothing is cached.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ def keep(folder: str = FOLDER) -> None:
     import zipimport
     from types import CodeType
 
-    # Its only place for this is a private one, which Python has had since 3.8.
+    # Python only has a private hook for this, since 3.8.
     functions = vars(zipimport)
     compile_source = functions["_compile_source"]
 

@@ -54,9 +54,9 @@ def containers(lab: Optional[Lab] = None) -> list[Container]:
         return []
     # Another lab may remove a container between the two commands, so ignore the exit code.
     answer = run(["docker", "inspect", *ids], check=False).stdout
-    found = [_container(entry) for entry in json.loads(answer)]
+    listed = [_container(entry) for entry in json.loads(answer)]
     return sorted(
-        (one for one in found if lab is None or (one.is_ours() and one.lab == lab.name)),
+        (one for one in listed if lab is None or (one.is_ours() and one.lab == lab.name)),
         key=lambda one: (one.checkout, one.lab, one.host),
     )
 
@@ -99,7 +99,7 @@ def _make(lab: Lab, host: Host, image_tag: str, address: str, authorized: str) -
 def _still_booting(container: str, address: str) -> Optional[str]:
     state = run(["docker", "exec", container, "systemctl", "is-system-running"], check=False)
     if state.stdout.strip() not in ("running", "degraded"):
-        return f"{container}: systemd says {(state.stdout or state.stderr).strip()!r}"
+        return f"{container}: systemd reports {(state.stdout or state.stderr).strip()!r}"
     try:
         with socket.create_connection((address, 22), timeout=2) as connection:
             if connection.recv(4) == b"SSH-":
@@ -148,7 +148,7 @@ def _alone(lab: Lab) -> Iterator[None]:
         yield
 
 
-def _lets_us_in(lab: Lab, one: Container) -> bool:
+def _has_our_keys(lab: Lab, one: Container) -> bool:
     """Return False if the container was never started, or if `make clean` deleted its keys while no engine answered: new keys don't match it."""
     return one.status != "created" and keys.exists(lab.folder / "id_ed25519") and keys.exists(lab.folder / one.host)
 
@@ -166,7 +166,7 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
     subnet = network.ensure(lab, _labels(lab))
     kinds = {host.name: _kind(host, image_tag) for host in hosts}
     existing = containers(lab)
-    kept = {one.host: one for one in existing if kinds.get(one.host) == one.kind and one.address and _lets_us_in(lab, one)}
+    kept = {one.host: one for one in existing if kinds.get(one.host) == one.kind and one.address and _has_our_keys(lab, one)}
     _remove([lab.container(one.host) for one in existing if one.host not in kept])
     allow_inotify(len(containers()) - len(kept) + len(hosts))
     addresses = _addresses(hosts, {name: one.address for name, one in kept.items()}, subnet)
@@ -174,7 +174,7 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
     authorized = keys.ensure_key(lab.folder / "id_ed25519", f"lab {lab.name}")
     public_keys = {host.name: keys.ensure_key(lab.folder / host.name, host.name) for host in hosts}
 
-    def raise_host(host: Host) -> None:
+    def start_host(host: Host) -> None:
         if host.name not in kept:
             _make(lab, host, image_tag, addresses[host.name], authorized)
         elif not kept[host.name].running:
@@ -182,7 +182,7 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
         _wait_for_boot(lab, host, addresses[host.name])
 
     with ThreadPoolExecutor(WORKERS) as pool:
-        for _ in pool.map(raise_host, hosts):
+        for _ in pool.map(start_host, hosts):
             pass
 
     known_hosts = lab.folder / "known_hosts"
@@ -192,7 +192,7 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
     write_atomically(target, inventory.render(hosts, addresses, lab.folder / "id_ed25519", known_hosts, private_users))
     write_atomically(lab.folder / "lab.json", json.dumps({"inventory": str(target)}))
     made = len(hosts) - len(kept)
-    say(f"lab {lab.name}: {len(hosts)} hosts up in {time.monotonic() - started:.1f} s ({made} made anew), inventory {target}")
+    say(f"lab {lab.name}: {len(hosts)} hosts up in {time.monotonic() - started:.1f} s ({made} created), inventory {target}")
     return target
 
 

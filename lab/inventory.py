@@ -11,7 +11,7 @@ from lab.model import Host
 
 # For hosts on which services can't have their own user namespace: systemd fails with 217/USER.
 NO_PRIVATE_USERS = {f"{role}_private_users": False for role in ("horaemeta", "horaedb", "meta_proxy", "shard_keeper")}
-HEADER = "# Written by `python3 -m lab up`; it is written anew at each run and removed by `python3 -m lab down`.\n"
+HEADER = "# Written by `python3 -m lab up`; it is rewritten at each run and removed by `python3 -m lab down`.\n"
 
 
 def ssh_options(known_hosts: Path) -> list[str]:

@@ -26,8 +26,8 @@ POM = f"""\
 def _has_java() -> bool:
     if shutil.which("java") is None:
         return False
-    found = re.search(r'version "(\d+)', run(["java", "-version"], check=False, timeout=60).stderr)
-    return found is not None and int(found.group(1)) >= OLDEST_JAVA
+    match = re.search(r'version "(\d+)', run(["java", "-version"], check=False, timeout=60).stderr)
+    return match is not None and int(match.group(1)) >= OLDEST_JAVA
 
 
 def can_run() -> bool:

@@ -34,7 +34,7 @@ def known_hosts(addresses: Mapping[str, str], public_keys: Mapping[str, str]) ->
 
 
 def identity_archive(host_key: Path, authorized: str) -> bytes:
-    """Return a tar archive with the files that a host gets before its first boot. They belong to root, whoever runs the lab."""
+    """Return a tar archive with the files that a host gets before its first boot. They belong to root, even if another user runs the lab."""
     files = {
         "etc/ssh/ssh_host_ed25519_key": (host_key.read_bytes(), 0o600),
         "etc/ssh/ssh_host_ed25519_key.pub": (_public(host_key).read_bytes(), 0o644),

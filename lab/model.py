@@ -65,7 +65,7 @@ def parse_hosts(texts: Sequence[str], without_python: Collection[str]) -> list[H
     if unknown:
         raise LabError(f"--without-python names hosts that no --host has: {', '.join(unknown)}")
     if not hosts:
-        raise LabError("no hosts: say at least one --host NAME:GROUP")
+        raise LabError("no hosts: give at least one --host NAME:GROUP")
     return [Host(host.name, host.groups, host.name in without_python) for host in hosts]
 
 

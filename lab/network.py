@@ -53,7 +53,7 @@ def ensure(lab: Lab, labels: Iterable[str]) -> ipaddress.IPv4Network:
         try:
             engine.docker("network", "create", f"--subnet={subnet}", *labels, lab.network)
         except LabError as error:
-            # Another lab may take the subnet at this moment. Only the engine can tell.
+            # Another lab may take the subnet at this moment. Only the engine can detect that.
             if "overlap" not in str(error):
                 raise
             continue

@@ -1,4 +1,4 @@
-"""What a lab host consists of: a bare Debian with systemd and ssh, as a fresh machine would be."""
+"""The image of a lab host: a minimal Debian with systemd and ssh."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ DISTROS = ("bookworm", "bullseye", "trixie")
 DISTRO_VARIABLE = "LAB_DISTRO"
 
 PACKAGES = (
-    "dbus",  # without it `shutdown -r 0`, which is how Ansible reboots, has nobody to ask
+    "dbus",  # Ansible reboots with `shutdown -r 0`, which needs it
     *("systemd", "systemd-sysv", "kmod", "openssh-server", "sudo", "python3", "ca-certificates"),
     *("iproute2", "iputils-ping", "procps", "curl", "nftables", "iptables", "logrotate"),
-    "python3-apt",  # as in Debian's own images for clouds: modules that ask for packages need it
+    "python3-apt",  # as in Debian's cloud images: the package modules need it
     *("liblzma5", "zlib1g"),  # horaedb-server is linked against them
     *("etcd-server", "etcd-client"),  # the simulator runs a real etcd
-    *("haproxy", "podman", "crun"),  # the roles install them where they are missing; here no package needs to be fetched during a test
+    *("haproxy", "podman", "crun"),  # the roles install these if missing; preinstalled, so that tests download nothing
 )
 
-# One user that may become root at once, one that is asked for a password: both ways of `become` can be tested.
+# Two users, to test `become` with and without a password.
 SUDO_USER = "ops"
-SUDO_USER_WITH_PASSWORD = "ops-asked"
+SUDO_USER_WITH_PASSWORD = "ops-password"
 SUDO_PASSWORD = "lab-password"
 
-# A password once given must not make a later wrong one pass.
+# sudo must not cache a password, or a wrong one would be accepted later.
 SUDOERS = f"""\
 {SUDO_USER} ALL=(ALL) NOPASSWD: ALL
 {SUDO_USER_WITH_PASSWORD} ALL=(ALL) ALL
@@ -52,7 +52,7 @@ ExecStart=/bin/sh -c 'cat /proc/sys/kernel/random/uuid > /run/boot_id && mount -
 WantedBy=sysinit.target
 """
 
-# A host's own filesystem is an overlay already, and there is none on top of another.
+# A host's own filesystem is an overlay already, and overlays can't be nested.
 STORAGE = """\
 [storage]
 driver = "vfs"

@@ -74,8 +74,8 @@ def variables(folder: Path, real: bool = False) -> Mapping[str, str]:
     """Return the environment variables that make every pytest write a report to `folder`, also if molecule starts it.
     With `real` daemons no test is repeated, because the first attempt has changed the cluster. PYTEST_ADDOPTS can set another number of repetitions.
     """
-    given = os.environ.get("PYTEST_ADDOPTS", "")
-    options = " ".join(filter(None, (given, "-p lab.pytest_report", None if real or "--reruns" in given else AGAIN)))
+    user_options = os.environ.get("PYTEST_ADDOPTS", "")
+    options = " ".join(filter(None, (user_options, "-p lab.pytest_report", None if real or "--reruns" in user_options else AGAIN)))
     path = os.pathsep.join(filter(None, (str(ROOT), str(ROOT / "tests" / "support" / "counting"), os.environ.get("PYTHONPATH"))))
     return {FOLDER_VARIABLE: str(folder), "PYTEST_ADDOPTS": options, "PYTHONPATH": path}
 
@@ -113,9 +113,9 @@ def last_words(output: str) -> list[str]:
     return [line[:200] for line in lines[first : first + LAST_WORDS]]
 
 
-def left_out(found: Iterable[Skip], real: bool) -> list[Skip]:
+def left_out(skipped: Iterable[Skip], real: bool) -> list[Skip]:
     """Return the skipped tests that should have run. With real binaries, tests for simulators only may be skipped."""
-    return [skip for skip in found if not (real and skip.reason.startswith(ONLY_SIMULATORS))]
+    return [skip for skip in skipped if not (real and skip.reason.startswith(ONLY_SIMULATORS))]
 
 
 def judge(
@@ -156,9 +156,9 @@ def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
     return "\n".join(lines)
 
 
-def closing_line(outcomes: Iterable[Outcome], spared: int = 0) -> str:
-    """Return the summary line. `spared`: number of stages left out on a slow machine. They count as skipped, so that the line shows that tests are missing."""
+def closing_line(outcomes: Iterable[Outcome], omitted: int = 0) -> str:
+    """Return the summary line. `omitted`: number of stages left out on a slow machine. They count as skipped, so that the line shows that tests are missing."""
     ended = list(outcomes)
-    spared += sum(outcome.unfinished for outcome in ended)
+    omitted += sum(outcome.unfinished for outcome in ended)
     counted = sum((outcome.counts for outcome in ended if outcome.counts), Counts())
-    return f"{counted.passed} passed, {sum(outcome.failures for outcome in ended)} failed, {counted.skipped + spared} skipped"
+    return f"{counted.passed} passed, {sum(outcome.failures for outcome in ended)} failed, {counted.skipped + omitted} skipped"

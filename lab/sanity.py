@@ -28,7 +28,7 @@ def pinned_pip(source: str) -> str:
     """Read the pip version that ansible-test needs from its source."""
     match = re.search(r"pip='([0-9.]+)'", source)
     if match is None:
-        raise LabError("this ansible-core does not say which pip its ansible-test wants; lab/sanity.py has to learn how it does now")
+        raise LabError("can't find the pip version that ansible-test requires; adapt lab/sanity.py to this ansible-core")
     return match[1]
 
 

@@ -63,13 +63,13 @@ PYTEST = ("pytest", "-p", "no:cacheprovider", "--quiet", "--durations=5")
 class Stage:
     """A stage of the tests.
     `deadline`: time limit in seconds. `tests`: it must write test reports. `lab`: the lab to remove afterwards.
-    `whole`: no test may be skipped, except tests for simulators only when real binaries run.
+    `forbids_skips`: no test may be skipped, except tests for simulators only when real binaries run.
     `beside`: runs at low priority beside another stage, because none of its tests measures performance.
     `first`: starts before the other stages with `beside`, because it fails fastest.
     `long`: starts before the rest of them, so that it doesn't run alone at the end.
-    `spared`: seconds that must be left to start it, unless the user named it. The table shows if it was left out.
+    `min_seconds_left`: seconds that must be left to start it, unless the user named it. The table shows if it was left out.
     `skippable`: counts as skipped, not as failed, if the time of the whole run ends while it runs.
-    `asked`: runs only if the user names it.
+    `on_request`: runs only if the user names it.
     `unable`: the reason why it can't run in this checkout, shown in the table.
     """
 
@@ -83,10 +83,10 @@ class Stage:
     beside: bool = False
     first: bool = False
     long: bool = False
-    whole: bool = False
-    spared: int = 0
+    forbids_skips: bool = False
+    min_seconds_left: int = 0
     skippable: bool = True
-    asked: bool = False
+    on_request: bool = False
     unable: str = ""
 
 
@@ -141,8 +141,8 @@ def _molecule(scenario: str) -> Stage:
         lab=lab_of_scenario(scenario),
         beside=scenario not in MEASURING,
         long=scenario in LONG,
-        whole=True,
-        spared=0 if scenario in ALWAYS else LONG_NEEDS if takes_long else NEEDS,
+        forbids_skips=True,
+        min_seconds_left=0 if scenario in ALWAYS else LONG_NEEDS if takes_long else NEEDS,
         unable=releases.missing() if scenario == "releases" else "",
     )
 
@@ -158,13 +158,13 @@ def every_stage() -> list[Stage]:
         Stage("unit", _pytest(*AT_A_TIME, "tests/unit", "tests/simulator"), LONG_DEADLINE, (VENV, TOOL, KAFKA)),
         Stage("sanity", sanity.check, LONG_DEADLINE, beside=True, first=True),
         # It takes half a minute, and another half to install a browser that no other stage needs.
-        Stage("browser", _pytest("tests/browser"), 600, (VENV, BROWSER), asked=True),
+        Stage("browser", _pytest("tests/browser"), 600, (VENV, BROWSER), on_request=True),
         # About 100 s of processor time per ansible-core if its tools aren't installed yet, which is too much for CI.
-        Stage("sanity-cores", sanity.check_other_cores, 1200, (VENV, CORES), asked=True),
+        Stage("sanity-cores", sanity.check_other_cores, 1200, (VENV, CORES), on_request=True),
         Stage("build", artifact.check, DEADLINE, (VENV, CORES), tests=False, beside=True, first=True),
         # Only real data nodes use a real Kafka.
         Stage("contract", _contract, 900, (VENV, TOOL, KAFKA) if os.environ.get("HORAE_DB_BIN") else (VENV, TOOL), binaries=True),
-        Stage("hosts", _pytest("tests/hosts"), 900, (VENV, ENGINE), lab=Lab("hosts-daemon"), beside=True, spared=NEEDS),
+        Stage("hosts", _pytest("tests/hosts"), 900, (VENV, ENGINE), lab=Lab("hosts-daemon"), beside=True, min_seconds_left=NEEDS),
         *map(_molecule, scenarios()),
     ]
 
@@ -172,7 +172,7 @@ def every_stage() -> list[Stage]:
 def select(stages: Sequence[Stage], wanted: Sequence[str], suite: Optional[str] = None) -> list[Stage]:
     """Return the stages with the given names in their usual order, or else the stages of a suite or of both. `molecule` selects all scenarios."""
     if not wanted:
-        return [stage for stage in stages if not stage.asked and suite in (None, "quick" if stage.name in QUICK else "rest")]
+        return [stage for stage in stages if not stage.on_request and suite in (None, "quick" if stage.name in QUICK else "rest")]
     chosen = [stage for stage in stages if stage.name in wanted or stage.name.split(":")[0] in wanted]
     names = {stage.name for stage in chosen} | {stage.name.split(":")[0] for stage in chosen}
     unknown = [name for name in wanted if name not in names]

@@ -27,22 +27,22 @@ BYTECODE = ROOT / "build" / "code" / "hosts"
 MINUTES = 68
 DEADLINE_VARIABLE = "LAB_DEADLINE"
 # To start another stage, this share of the processors' time must be idle over this number of seconds.
-LOOKS, ROOM = 120, 0.15
+IDLE_SECONDS, IDLE_SHARE = 120, 0.15
 _BUILDING = threading.Lock()
 
 
-def _be_ended(number: int, _frame: Optional[FrameType]) -> None:
+def _interrupt(number: int, _frame: Optional[FrameType]) -> None:
     # Like Ctrl-C: end the started processes and remove the labs. Ignore a second signal, which would interrupt this: when a terminal is lost, both the
     # shell and the kernel send one, and make forwards its own.
     signal.signal(number, signal.SIG_IGN)
     raise KeyboardInterrupt
 
 
-def _listen() -> None:
-    signal.signal(signal.SIGTERM, _be_ended)
+def _handle_signals() -> None:
+    signal.signal(signal.SIGTERM, _interrupt)
     # Sent when the terminal is lost. With nohup the signal is ignored, and the tests continue.
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
-        signal.signal(signal.SIGHUP, _be_ended)
+        signal.signal(signal.SIGHUP, _interrupt)
 
 
 def _fresh_folder(stage: stages.Stage) -> Path:
@@ -75,11 +75,11 @@ def _run(stage: stages.Stage, bin_folder: Path, total_deadline: float, output: O
     if unfinished and not (counts and counts.failed) and not (folder / reports.FAILED).exists():
         return reports.Outcome(stage.name, time.monotonic() - started, None, unfinished=True)
     skipped = reports.skips(folder.glob("*.xml"))
-    wrong = reports.left_out(skipped, real) if stage.whole else []
+    wrong = reports.left_out(skipped, real) if stage.forbids_skips else []
     return reports.judge(stage.name, time.monotonic() - started, counts, problem, skipped, wrong, reports.unsteady(folder))
 
 
-def _shown(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
+def _run_buffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
     """Run a stage and print its output when it ends, because another stage runs beside it."""
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
         outcome = _run(stage, bin_folder, total_deadline, output)
@@ -90,7 +90,7 @@ def _shown(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> repo
     return outcome if explained else replace(outcome, last_words=reports.last_words(text))
 
 
-def _at_once(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
+def _run_unbuffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
     say(f"\n=== {stage.name}")
     outcome = _run(stage, bin_folder, total_deadline)
     say(f"=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
@@ -105,7 +105,7 @@ class Queue:
         self._deadline = deadline
         self._taking = threading.Lock()
         # Maps each stage that was left out to the reason.
-        self.spared: dict[str, str] = {}
+        self.omitted: dict[str, str] = {}
 
     def __bool__(self) -> bool:
         return bool(self._waiting)
@@ -116,9 +116,9 @@ class Queue:
             while self._waiting:
                 stage = self._waiting.pop(0)
                 left = self._deadline - time.monotonic()
-                if not stage.spared or stage.spared <= left:
+                if not stage.min_seconds_left or stage.min_seconds_left <= left:
                     return stage
-                self.spared[stage.name] = f"{left / 60:.0f} min were left, and it needs {stage.spared / 60:.0f}; run: python3 -m lab test {stage.name}"
+                self.omitted[stage.name] = f"{left / 60:.0f} min were left, and it needs {stage.min_seconds_left / 60:.0f}; run: python3 -m lab test {stage.name}"
             return None
 
 
@@ -133,7 +133,7 @@ def _in_lanes(
     """
     busy = {stage.name for stage in chosen if stage.lab is None or stage.first}
     measuring = Queue([stage for stage in chosen if not stage.beside], deadline)
-    others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, bool(stage.spared), not stage.long)), deadline)
+    others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, bool(stage.min_seconds_left), not stage.long)), deadline)
     outcomes: list[reports.Outcome] = []
     say(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in chosen)}")
 
@@ -154,8 +154,8 @@ def _in_lanes(
     def later() -> None:
         while not over() and others:
             if busy - {outcome.stage for outcome in outcomes}:
-                watched.stopped.wait(watched.LISTENS)
-            elif load.idle(LOOKS) > ROOM:
+                watched.stopped.wait(watched.POLL_SECONDS)
+            elif load.idle(IDLE_SECONDS) > IDLE_SHARE:
                 begin_one(others)
 
     with ThreadPoolExecutor(3) as pool:
@@ -166,12 +166,12 @@ def _in_lanes(
         except BaseException:
             watched.stopped.set()
             raise
-    return outcomes, {**measuring.spared, **others.spared}
+    return outcomes, {**measuring.omitted, **others.omitted}
 
 
 def run(wanted: Sequence[str], keep_going: bool, minutes: Optional[int] = None, suite: Optional[str] = None) -> int:
     """Run the tests. `minutes`: the time limit for all stages together and for each of them, for longer runs than usual."""
-    _listen()
+    _handle_signals()
     shared_seconds = float(os.environ.get(DEADLINE_VARIABLE) or "inf") - time.time()
     deadline = time.monotonic() + min(60 * (minutes or MINUTES), shared_seconds)
     chosen = stages.select(stages.every_stage(), wanted, suite)
@@ -180,19 +180,19 @@ def run(wanted: Sequence[str], keep_going: bool, minutes: Optional[int] = None, 
     unable = {stage.name: stage.unable for stage in chosen if stage.unable}
     chosen = [stage for stage in chosen if not stage.unable]
     if wanted or minutes:
-        chosen = [replace(stage, spared=0, skippable=False) for stage in chosen]
+        chosen = [replace(stage, min_seconds_left=0, skippable=False) for stage in chosen]
     started = time.monotonic()
     bin_folder = environment.ensure("test", {part for stage in chosen for part in stage.needs})
     outcomes = [reports.Outcome("setup", time.monotonic() - started, None)]
-    spared: Mapping[str, str] = {}
+    omitted: Mapping[str, str] = {}
     if len(chosen) > 1:
         with priority.niceness_counts():
-            ended, spared = _in_lanes(chosen, lambda stage: _shown(stage, bin_folder, deadline), keep_going, deadline)
+            ended, omitted = _in_lanes(chosen, lambda stage: _run_buffered(stage, bin_folder, deadline), keep_going, deadline)
         outcomes += ended
     else:
-        outcomes += [_at_once(stage, bin_folder, deadline) for stage in chosen]
+        outcomes += [_run_unbuffered(stage, bin_folder, deadline) for stage in chosen]
     done = {outcome.stage for outcome in outcomes}
-    say("\n" + reports.table(outcomes, {**unable, **{stage.name: spared.get(stage.name, "") for stage in chosen if stage.name not in done}}))
-    say(reports.closing_line(outcomes, len(spared) + len(unable)))
+    say("\n" + reports.table(outcomes, {**unable, **{stage.name: omitted.get(stage.name, "") for stage in chosen if stage.name not in done}}))
+    say(reports.closing_line(outcomes, len(omitted) + len(unable)))
     sys.stdout.flush()
     return 1 if any(outcome.problem for outcome in outcomes) else 0

@@ -26,11 +26,11 @@ def can_make(python: str, oldest: tuple[int, int] = (3, 0)) -> bool:
 
 
 def _candidates(minor: int) -> Iterator[str]:
-    found = shutil.which(f"python3.{minor}")
-    if found:
-        yield found
+    path = shutil.which(f"python3.{minor}")
+    if path:
+        yield path
         # pyenv puts every installed Python on PATH, but only starts the versions that the user has selected.
-        yield from map(str, sorted(Path(found).parent.parent.glob(f"versions/3.{minor}.*/bin/python3.{minor}")))
+        yield from map(str, sorted(Path(path).parent.parent.glob(f"versions/3.{minor}.*/bin/python3.{minor}")))
 
 
 @functools.cache
@@ -40,8 +40,8 @@ def find_python(oldest: tuple[int, int]) -> Optional[str]:
         return str(DISTRIBUTION)
     if sys.version_info >= oldest:
         return sys.executable
-    found = (python for minor in range(NEWEST_MINOR, oldest[1] - 1, -1) for python in _candidates(minor))
-    return next((python for python in found if can_make(python)), None)
+    usable = (python for minor in range(NEWEST_MINOR, oldest[1] - 1, -1) for python in _candidates(minor))
+    return next((python for python in usable if can_make(python)), None)
 
 
 def is_complete(venv: Path) -> bool:

@@ -17,7 +17,7 @@ from lab.console import LabError, wait_until
 PROC = Path("/proc")
 TERM_GRACE = 15.0
 KILL_GRACE = 10.0
-LISTENS = 1.0
+POLL_SECONDS = 1.0
 # Set when the user stops the tests. Only the main thread receives the signal, but other threads run commands too.
 stopped = threading.Event()
 
@@ -33,7 +33,7 @@ def parse_stat(text: str) -> Optional[tuple[int, str]]:
 
 
 def _processes() -> dict[int, tuple[int, str]]:
-    found = {}
+    processes = {}
     for entry in PROC.iterdir():
         if entry.name.isdigit():
             try:
@@ -41,8 +41,8 @@ def _processes() -> dict[int, tuple[int, str]]:
             except (FileNotFoundError, ProcessLookupError):
                 continue
             if read is not None:
-                found[int(entry.name)] = read
-    return found
+                processes[int(entry.name)] = read
+    return processes
 
 
 def descendants(root: int, processes: Mapping[int, tuple[int, str]]) -> dict[int, str]:
@@ -56,14 +56,14 @@ def descendants(root: int, processes: Mapping[int, tuple[int, str]]) -> dict[int
     return family
 
 
-def _left_of(family: Mapping[int, str]) -> dict[int, str]:
+def _survivors(family: Mapping[int, str]) -> dict[int, str]:
     """Return the processes that still run. A reused pid has a different start time."""
     now = _processes()
     return {pid: start for pid, start in family.items() if now.get(pid, (0, ""))[1] == start}
 
 
 def _signal(family: Mapping[int, str], number: signal.Signals) -> None:
-    for pid in _left_of(family):
+    for pid in _survivors(family):
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)
 
@@ -73,7 +73,7 @@ def end(process: subprocess.Popen[bytes]) -> None:
 
     def alive() -> Optional[str]:
         process.poll()
-        left = _left_of(family)
+        left = _survivors(family)
         return f"processes {', '.join(map(str, left))} have not ended" if left else None
 
     _signal(family, signal.SIGTERM)
@@ -91,7 +91,7 @@ def call(argv: Sequence[str], *, cwd: Path, env: Mapping[str, str], deadline: fl
     try:
         while time.monotonic() < deadline and not stopped.is_set():
             with contextlib.suppress(subprocess.TimeoutExpired):
-                return process.wait(max(0.0, min(LISTENS, deadline - time.monotonic())))
+                return process.wait(max(0.0, min(POLL_SECONDS, deadline - time.monotonic())))
         if stopped.is_set():
             raise LabError(f"{Path(argv[0]).name} was stopped with everything else")
         raise OutOfTime(f"its time was over while {Path(argv[0]).name} ran")

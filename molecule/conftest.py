@@ -18,11 +18,11 @@ FAILED = pytest.StashKey[bool]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "asked(variable): left out unless this variable is set, so that all scenarios together end within an hour")
+    config.addinivalue_line("markers", "only_with(variable): left out unless this variable is set, so that all scenarios together end within an hour")
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    left_out = [item for item in items if any(not os.environ.get(mark.args[0]) for mark in item.iter_markers("asked"))]
+    left_out = [item for item in items if any(not os.environ.get(mark.args[0]) for mark in item.iter_markers("only_with"))]
     items[:] = [item for item in items if item not in left_out]
     config.hook.pytest_deselected(items=left_out)
 

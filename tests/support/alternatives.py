@@ -19,7 +19,7 @@ class Elsewhere:
 
 
 CONTAINER = Elsewhere("an engine on the hosts", "molecule/container/tests/test_container.py")
-GROUPS = Elsewhere("other groups are another inventory", "molecule/guards/tests/test_3_living_cluster.py")
+GROUPS = Elsewhere("other groups are another inventory", "molecule/guards/tests/test_3_running_cluster.py")
 PROGRAM = Elsewhere("another program is an upgrade", "molecule/operations/tests/test_4_upgrade.py")
 
 ALTERNATIVES: Mapping[str, object] = {
@@ -102,7 +102,7 @@ ALTERNATIVES: Mapping[str, object] = {
     "meta_proxy_ready_timeout": 31,
     "meta_proxy_limit_nofile": 65535,
     "meta_proxy_private_users": False,
-    "shard_keeper_enabled": Elsewhere("nobody would watch the rest", "molecule/failures/tests/test_2_hung.py"),
+    "shard_keeper_enabled": Elsewhere("the other changes need the keepers", "molecule/failures/tests/test_2_hung.py"),
     "shard_keeper_silence": 2.6,
     "shard_keeper_silence_locked": 6.1,
     "shard_keeper_port": 12381,

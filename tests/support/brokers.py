@@ -76,8 +76,8 @@ class _Handler(socketserver.BaseRequestHandler):
         with contextlib.suppress(OSError, struct.error):
             while True:
                 (length,) = struct.unpack(">i", self._take(4))
-                asked = self._take(length)
-                api, version, correlation = struct.unpack(">hhi", asked[:8])
+                request = self._take(length)
+                api, version, correlation = struct.unpack(">hhi", request[:8])
                 if self.server.raw is not None:
                     self.request.sendall(self.server.raw)
                     return

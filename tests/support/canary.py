@@ -70,9 +70,9 @@ def holders(host: Any, folders: Sequence[str] = FOLDERS) -> list[str]:
 
 
 def _as_nobody(host: Any, search: str) -> Iterable[str]:
-    said = host.run("%s \"%s '%s' {} +; echo '%s'\"" % (NOBODY, search, _PATTERN, _SEARCHED)).stdout.splitlines()
-    assert said and said[-1] == _SEARCHED, "nobody couldn't search: %s" % said
-    return said[:-1]
+    lines = host.run("%s \"%s '%s' {} +; echo '%s'\"" % (NOBODY, search, _PATTERN, _SEARCHED)).stdout.splitlines()
+    assert lines and lines[-1] == _SEARCHED, "the unprivileged search failed: %s" % lines
+    return lines[:-1]
 
 
 def _holders(host: Any, folders: Sequence[str]) -> list[str]:

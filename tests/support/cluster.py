@@ -68,10 +68,10 @@ class Cluster:
 
     def leader(self) -> str:
         """Return the member that all members report as leader. Raise Refused if they disagree."""
-        said = {get("%s/debug/leader" % self.api(host))["data"] for host in self.members}  # type: ignore[index]
-        hosts = [host for host, address in self.members.items() if said == {"http://%s:%d" % (address, self.client_port)}]
+        leaders = {get("%s/debug/leader" % self.api(host))["data"] for host in self.members}  # type: ignore[index]
+        hosts = [host for host, address in self.members.items() if leaders == {"http://%s:%d" % (address, self.client_port)}]
         if len(hosts) != 1:
-            raise Refused("the members don't agree who leads: %s" % said)
+            raise Refused("the members don't agree who leads: %s" % leaders)
         return hosts[0]
 
     def move_leader(self, host: str) -> None:

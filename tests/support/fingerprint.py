@@ -10,7 +10,7 @@ from testinfra.host import Host
 
 FOLDERS = ("/etc", "/opt", "/var/lib", "/usr/local")
 # Files that running daemons and read-only modules write: data, metrics, and the owner of the lock.
-LIVING = ("/var/lib/horaemeta", "/var/lib/horaedb", "/var/lib/horaedb-shard-keeper", "*/.lock")
+CHANGING_PATHS = ("/var/lib/horaemeta", "/var/lib/horaedb", "/var/lib/horaedb-shard-keeper", "*/.lock")
 
 # Services are listed with their main process, so that a restart is visible. Folders are listed without their time,
 # because creating and deleting a file in a folder changes nothing else.

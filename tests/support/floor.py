@@ -36,7 +36,7 @@ _MEMBER = _DAEMON % {"name": "horaemeta"} + _DAEMON % {"name": "horaedb-shard-ke
 _NODE = _DAEMON % {"name": "horaedb-meta-proxy"} + _DAEMON % {"name": "horaedb"}
 _LOOK = """
 for member in %(members)s; do
-  # etcd says 503 while it waits for the others, as on a busy machine.
+  # etcd returns 503 while it waits for the others, as on a busy machine.
   curl -fsS --retry 5 http://$member:2379/health
   curl -fsS http://$member:8080/debug/leader
   curl -fsS -d '{}' http://$member:2379/v3/maintenance/status
@@ -103,8 +103,8 @@ class Floor:
             for host, script in scripts.items()
         }
         for host, process in running.items():
-            said, _nothing = process.communicate(timeout=60)
-            assert process.returncode == 0, "the floor script ended with %d on %s:\n%s" % (process.returncode, host, said)
+            output, _nothing = process.communicate(timeout=60)
+            assert process.returncode == 0, "the floor script ended with %d on %s:\n%s" % (process.returncode, host, output)
 
 
 def ssh(values: Mapping[str, str], sockets: pathlib.Path) -> list[str]:

@@ -40,7 +40,7 @@ class Hangs:
     def uncured(self) -> str | None:
         """Return None once a cure is recorded. With a single member, etcd doesn't answer during the restart."""
         try:
-            return None if self.cures() else "nobody was cured"
+            return None if self.cures() else "no member was cured"
         except Refused as refused:
             return str(refused)
 

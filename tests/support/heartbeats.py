@@ -104,7 +104,7 @@ def main() -> None:
     parser.add_argument("--cluster", default="defaultCluster")
     parser.add_argument("--names", type=int, default=50, help="how many data nodes")
     parser.add_argument("--period", type=float, default=2.0, help="seconds between two heartbeats of one")
-    parser.add_argument("--seconds", type=float, default=0.0, help="when to end; 0: when it is told to")
+    parser.add_argument("--seconds", type=float, default=0.0, help="when to end; 0: at a signal")
     chosen = parser.parse_args()
     asyncio.run(send(chosen.members, chosen.cluster, chosen.names, chosen.period, chosen.seconds))
 

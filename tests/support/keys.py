@@ -30,9 +30,9 @@ FOREIGN: dict[str, object] = {
 }
 
 
-def agreed(said: Sequence[str | None], members: int) -> str | None:
+def agreed(answers: Sequence[str | None], members: int) -> str | None:
     """Return the member that more than half of all members report as leader."""
-    named = Counter(name for name in said if name)
+    named = Counter(name for name in answers if name)
     name, votes = named.most_common(1)[0] if named else (None, 0)
     return name if votes > members // 2 else None
 
@@ -56,7 +56,7 @@ class Keys:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
 
-    def _ask(self, path: str, body: dict[str, object]) -> dict[str, Any]:
+    def _request(self, path: str, body: dict[str, object]) -> dict[str, Any]:
         """Send a request to the first member that answers."""
         silent = Refused("there is no member")
         for address in self._cluster.members.values():
@@ -68,11 +68,11 @@ class Keys:
 
     def below(self, prefix: str) -> dict[str, Any]:
         """Return the JSON values of all keys with this prefix, by the rest of the key."""
-        found = self._ask("kv/range", _below(prefix)).get("kvs", [])
+        found = self._request("kv/range", _below(prefix)).get("kvs", [])
         return {_text(entry["key"])[len(prefix) :]: json.loads(_text(entry["value"])) for entry in found}
 
     def delete_below(self, prefix: str) -> None:
-        self._ask("kv/deleterange", _below(prefix))
+        self._request("kv/deleterange", _below(prefix))
 
     def lock(self) -> Any:
         """Return the owner of the lock, or None."""
@@ -80,21 +80,21 @@ class Keys:
 
     def put_lock(self, value: dict[str, object], seconds: int) -> None:
         """Take the lock as another controller."""
-        lease = self._ask("lease/grant", {"TTL": str(seconds)})["ID"]
-        self._ask("kv/put", {"key": _base64(LOCK), "value": _base64(json.dumps(value)), "lease": lease})
+        lease = self._request("lease/grant", {"TTL": str(seconds)})["ID"]
+        self._request("kv/put", {"key": _base64(LOCK), "value": _base64(json.dumps(value)), "lease": lease})
 
     def record_elsewhere(self, shard: int, host: str) -> None:
         """Change the record as if the data node on `host` had had the shard."""
         [record] = self.below(RECORD).values()
         [name] = [name for name, where in self._cluster.named.items() if where == host]
         record["shards"][str(shard)] = name
-        self._ask("kv/put", {"key": _base64(RECORD), "value": _base64(json.dumps(record))})
+        self._request("kv/put", {"key": _base64(RECORD), "value": _base64(json.dumps(record))})
 
     def shard_locks(self) -> dict[int, int]:
         """Return the remaining seconds of each shard's lock."""
         prefix = "/horaedb/%s/shards/" % NAME
-        found = self._ask("kv/range", _below(prefix)).get("kvs", [])
-        return {int(_text(entry["key"])[len(prefix) :]): int(self._ask("lease/timetolive", {"ID": entry["lease"]}).get("TTL", 0)) for entry in found}
+        found = self._request("kv/range", _below(prefix)).get("kvs", [])
+        return {int(_text(entry["key"])[len(prefix) :]): int(self._request("lease/timetolive", {"ID": entry["lease"]}).get("TTL", 0)) for entry in found}
 
     def journal(self) -> list[Any]:
         """Return the journal, oldest entry first."""

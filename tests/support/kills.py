@@ -70,7 +70,7 @@ class Sequences:
         return fatal
 
 
-def asks_a_host(line: str) -> bool:
+def contacts_a_host(line: str) -> bool:
     """Return True if this output line announces a task at which a run can be killed."""
     return line.startswith("TASK [") and not any(name in line for name in CONTROLLERS_OWN)
 
@@ -85,7 +85,7 @@ def at_task(number: int, play: str = "") -> Callable[[str], bool]:
         if not begun:
             begun = play in line
             return False
-        if asks_a_host(line):
+        if contacts_a_host(line):
             counted += 1
             return counted == number
         # A play with `serial` is announced again for each host.
@@ -136,7 +136,7 @@ def chosen(output: str, default: int, environment: Mapping[str, str] = os.enviro
     if wanted == "all":
         # The output may come from check mode, which has fewer tasks. at_some_tasks stops when there are no more.
         return list(range(1, TASKS_AT_MOST + 1))
-    tasks = [line for line in output.splitlines() if asks_a_host(line)]
+    tasks = [line for line in output.splitlines() if contacts_a_host(line)]
     # A run that is killed before it has the lock leaves neither a lock nor a journal entry.
     first = next((number for number, task in enumerate(tasks, 2) if LOCKS in task), 1)
     numbers = range(first, len(tasks) + 1)
@@ -163,7 +163,7 @@ def half_done(on: Callable[[str], Any], places: Sequence[tuple[str, str]]) -> li
         current = on(host).file(root + "/current").linked_to
         found += ["%s: %s" % (host, line) for line in left.stdout.splitlines()]
         if "Environment=HORAE_GENERATION=%s\n" % running not in unit or not current.endswith("/" + running):
-            found.append("%s: %s runs %s, current is %s, and the unit says:\n%s" % (host, name, running, current, unit))
+            found.append("%s: %s runs %s, current is %s, and the unit contains:\n%s" % (host, name, running, current, unit))
     return found + [one for one in (still_at_work(on, host) for host in dict(places)) if one]
 
 

@@ -50,7 +50,7 @@ class Written:
         if lost := self.acknowledged - set(found):
             return "lacks %d acknowledged rows: %s" % (len(lost), sorted(lost)[:10])
         if foreign := set(found) - self.sent:
-            return "has %d rows that nobody wrote: %s" % (len(foreign), sorted(foreign)[:10])
+            return "has %d rows that were never written: %s" % (len(foreign), sorted(foreign)[:10])
         if twice := [row for row, times in Counter(found).items() if times > 1]:
             return "has rows twice: %s" % sorted(twice)[:10]
         return None
@@ -226,7 +226,7 @@ class Phase:
         away = sorted((one.began, one.ended, host) for host, found in own.items() for one in found)
         assert too_long([ended - began for began, ended, _host in away], longest) == [], away
         for (_, ended, host), (began, _, other) in itertools.pairwise(one for one in away if one[1] - one[0] > ROUTED):
-            assert host == other or ended <= began, "the tables of %s went away while those of %s were" % (other, host)
+            assert host == other or ended <= began, "the tables of %s and %s were unavailable at the same time" % (other, host)
 
 
 # When a member stops or the leadership moves, all tables are unavailable together, because nothing can route requests. Longer outages have
@@ -331,7 +331,7 @@ class Load:
         if self._figures is not None:
             self._figures.add(phase.record())
 
-    def begin_anew(self) -> None:
+    def start_again(self) -> None:
         """Start with new tables, so that rows lost by one test don't fail the tests after it."""
         self.writer = Writer(self._cluster)
 

@@ -113,7 +113,7 @@ class Machines:
     def revive(self, host: str, unit: str) -> None:
         self.on(host).check_output("rm -r %s && systemctl daemon-reload && systemctl start %s" % (_DROP_IN % unit, unit))
 
-    def mend(self, host: str, *units: str) -> None:
+    def reset(self, host: str, *units: str) -> None:
         """Undo everything that a failed test may have done to the host: start it, restore its network, and run its units without drop-ins."""
         engine.docker("start", self._containers[host])
         self.heal(host)
@@ -183,8 +183,8 @@ class Machines:
         """
         words = "PYTHONPATH=/opt/another-time"
         self._write(host, "/opt/another-time/sitecustomize.py", _ANOTHER_TIME % seconds)
-        told = int(self.on(host).check_output("%s python3 -c 'import time; print(int(time.time()))'" % words))
-        assert abs(told - int(self.on(host).check_output("date +%s")) - seconds) <= 2, "the time of %s can't be changed" % host
+        host_time = int(self.on(host).check_output("%s python3 -c 'import time; print(int(time.time()))'" % words))
+        assert abs(host_time - int(self.on(host).check_output("date +%s")) - seconds) <= 2, "the time of %s can't be changed" % host
         session = "/etc/ssh/sshd_config.d/another-time.conf"
         files = [_DROP_IN % unit + "/another-time.conf" for unit in units]
         self._write(host, session, "SetEnv %s\n" % words)

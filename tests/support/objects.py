@@ -35,7 +35,7 @@ class Objects:
         config = Config(s3={"addressing_style": "path"}, proxies={})
         self._settings = {"region_name": REGION, "endpoint_url": self.url, "config": config}
         # moto's state belongs to the process, so it would include users and buckets of another server.
-        self._tell("reset", b"")
+        self._control("reset", b"")
         self._count(10**6)
         first: dict[str, Any] = {"aws_access_key_id": "first", "aws_secret_access_key": "first", **self._settings}
         self._iam = boto3.client("iam", **first)
@@ -46,11 +46,11 @@ class Objects:
 
     def _count(self, unchecked: int) -> None:
         """Accept this number of requests without checking them. moto counts them."""
-        self._tell("reset-auth", b"%d" % unchecked)
+        self._control("reset-auth", b"%d" % unchecked)
 
-    def _tell(self, what: str, body: bytes) -> None:
-        asked = urllib.request.Request("%s/moto-api/%s" % (self.url, what), body, {"Content-Type": "text/plain"})
-        OPENER.open(asked, timeout=10).close()
+    def _control(self, what: str, body: bytes) -> None:
+        request = urllib.request.Request("%s/moto-api/%s" % (self.url, what), body, {"Content-Type": "text/plain"})
+        OPENER.open(request, timeout=10).close()
 
     def user(self, name: str, *actions: str) -> Keys:
         """Create a user with these permissions on everything."""

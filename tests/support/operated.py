@@ -98,7 +98,7 @@ def _make_whole(operator: Operator, cluster: Cluster, keys: Keys, load: Load, ma
     """Repair the cluster, so that the tests after a failed one can still find errors of their own."""
     for hosts, units in ((cluster.members, MEMBER_UNITS), (cluster.nodes, NODE_UNITS)):
         for host in hosts:
-            machines.mend(host, *units)
+            machines.reset(host, *units)
     until(lambda: _unanswered(keys), 60)
     lock = keys.lock()
     operator.run("repair", extra={"horaedb_cluster_break_lock": lock["id"]} if lock else {})
@@ -106,7 +106,7 @@ def _make_whole(operator: Operator, cluster: Cluster, keys: Keys, load: Load, ma
         operator.run("downtime", "--limit", host, extra={"horaedb_downtime": "end"})
     operator.run("site", extra={"horaedb_cluster_allow_downgrade": True})
     cluster.assert_whole(30)
-    load.begin_anew()
+    load.start_again()
 
 
 def _unanswered(keys: Keys) -> str | None:

@@ -26,7 +26,7 @@ class Operator:
     def __init__(self, site: Site) -> None:
         self._site = site
         self._kept: dict[str, object] = {}
-        self._said: dict[tuple[str, ...], str] = {}
+        self._outputs: dict[tuple[str, ...], str] = {}
 
     def renamed(self, names: Mapping[str, str]) -> Operator:
         """Return an operator whose inventory has other names for some hosts."""
@@ -54,12 +54,12 @@ class Operator:
         if run.rc == 0 and "--check" not in arguments:
             self._kept.update(changes if name not in LOOKING else {})
             command = _command(name, arguments, extra)
-            self._said[command] = min(self._said.get(command, run.output), run.output, key=_tasks)
+            self._outputs[command] = min(self._outputs.get(command, run.output), run.output, key=_tasks)
         return run
 
-    def said(self, name: str, *arguments: str, extra: Variables | None = None) -> str | None:
+    def shortest_output(self, name: str, *arguments: str, extra: Variables | None = None) -> str | None:
         """Return the output of the successful run with the fewest tasks: these tasks occur in every run."""
-        return self._said.get(_command(name, arguments, extra))
+        return self._outputs.get(_command(name, arguments, extra))
 
     def done(self, name: str, *arguments: str, **more: Any) -> Run:
         """Run a playbook that must succeed."""
@@ -71,14 +71,14 @@ class Operator:
         """Start one run for each moment in `at` and kill it there. A moment is a sequence of words in the output."""
         for moment, words in at.items():
             run = self.run(name, *arguments, watch=Sequences({moment: words}).watch(), **more)
-            assert run.rc == -signal.SIGKILL, "nobody killed it %s:\n%s" % (moment, run.output)
+            assert run.rc == -signal.SIGKILL, "the run wasn't killed %s:\n%s" % (moment, run.output)
 
-    def refused(self, name: str, *arguments: str, says: tuple[str, ...] = (), **more: Any) -> Run:
+    def refused(self, name: str, *arguments: str, expect: tuple[str, ...] = (), **more: Any) -> Run:
         """Run a playbook that must fail. One line of the output must contain all these words, and there must be no traceback."""
         run = self.run(name, *arguments, **more)
         assert run.rc != 0, "what can't be done was taken for done:\n" + run.output
         assert "Traceback" not in run.output, run.output
-        assert any(all(word in line for word in says) for line in run.output.splitlines()), "no line says %s:\n%s" % (says, run.output)
+        assert any(all(word in line for word in expect) for line in run.output.splitlines()), "no line contains %s:\n%s" % (expect, run.output)
         return run
 
 

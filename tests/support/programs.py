@@ -36,9 +36,9 @@ def is_simulator(path: pathlib.Path) -> bool:
 def number(path: pathlib.Path) -> str:
     """Return the version that the program reports, such as 2.1.0, or ""."""
     # HoraeMeta prints it to stderr.
-    said = subprocess.run([path, _OPTIONS[path.name][1]], check=True, capture_output=True, text=True, timeout=20)
-    found = _NUMBER.search(said.stdout + said.stderr)
-    return found.group(0) if found else ""
+    result = subprocess.run([path, _OPTIONS[path.name][1]], check=True, capture_output=True, text=True, timeout=20)
+    match = _NUMBER.search(result.stdout + result.stderr)
+    return match.group(0) if match else ""
 
 
 def later(folder: pathlib.Path, step: int) -> dict[str, pathlib.Path]:
@@ -54,7 +54,7 @@ def later(folder: pathlib.Path, step: int) -> dict[str, pathlib.Path]:
         target.chmod(0o755)
         made[name] = target
         if now := number(path):
-            assert number(target) == _later(now, step), "%s says that it is %s" % (target, number(target))
+            assert number(target) == _later(now, step), "%s reports version %s" % (target, number(target))
     return made
 
 

@@ -107,7 +107,7 @@ def image(folder: Path, name: str, program: Path) -> oci.Layout:
     layout = oci.Layout(folder)
     base = oci.layer(oci.folder("usr"), oci.folder("usr/bin"), oci.member("usr/lib/large", os.urandom(2_000_000), mode=0o644))
     own = oci.layer(oci.member("usr/bin/" + name, program.read_bytes()))
-    layout.image([base, own, oci.layer(oci.member("etc/entrypoint", b"nobody runs this"))])
+    layout.image([base, own, oci.layer(oci.member("etc/entrypoint", b"never executed"))])
     return layout
 
 
@@ -138,12 +138,12 @@ class _Connection(socketserver.BaseRequestHandler):
         if self.server.left <= 0:
             return
         with socket.create_connection(self.server.target, timeout=30) as upstream:
-            threading.Thread(target=self._ask, args=(upstream,), daemon=True).start()
+            threading.Thread(target=self._forward_request, args=(upstream,), daemon=True).start()
             while self.server.left > 0 and (data := upstream.recv(16384)):
                 self.server.left -= len(data)
                 self.request.sendall(data)
 
-    def _ask(self, upstream: socket.socket) -> None:
+    def _forward_request(self, upstream: socket.socket) -> None:
         with contextlib.suppress(OSError):
             while data := self.request.recv(16384):
                 upstream.sendall(data)

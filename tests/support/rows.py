@@ -25,10 +25,10 @@ def make(cluster: Cluster, table: str) -> str:
 def spread(cluster: Cluster, prefix: str, each: int = 1) -> dict[str, list[str]]:
     """Return `each` tables on every data node, and create tables until there are enough."""
     found: dict[str, list[str]] = {host: [] for host in cluster.nodes}
-    asked = next(iter(cluster.nodes))
+    entry_node = next(iter(cluster.nodes))
     for number in range(_TABLES_AT_MOST * each):
         table = make(cluster, "%s%d" % (prefix, number))
-        found[_owner(cluster, asked, table)].append(table)
+        found[_owner(cluster, entry_node, table)].append(table)
         if all(len(tables) >= each for tables in found.values()):
             return {host: tables[:each] for host, tables in found.items()}
     raise AssertionError("too few tables got to some node: %s" % found)
@@ -97,8 +97,8 @@ class Rows:
         return {owner: partial(read, self._cluster, owner, table) for owner, table in self.owners.items()}
 
 
-def _owner(cluster: Cluster, asked: str, table: str) -> str:
-    [route] = get("http://%s/route/%s" % (cluster.sql(asked), table))["routes"]  # type: ignore[index]
+def _owner(cluster: Cluster, entry_node: str, table: str) -> str:
+    [route] = get("http://%s/route/%s" % (cluster.sql(entry_node), table))["routes"]  # type: ignore[index]
     return next(host for host, address in cluster.nodes.items() if address == route["endpoint"]["addr"])
 
 

@@ -19,7 +19,7 @@ class NoAnswer(Refused):
     """The node couldn't be reached, or closed the connection before answering."""
 
 
-def _ask(url: str, body: object, timeout: float) -> tuple[int, bytes]:
+def _request(url: str, body: object, timeout: float) -> tuple[int, bytes]:
     """Send a request and return status and body, without http.client, which takes three times the processor time: the load sends 40 requests a second.
     With HTTP/1.0 the answer isn't chunked and ends with the connection.
     """
@@ -40,12 +40,12 @@ def _ask(url: str, body: object, timeout: float) -> tuple[int, bytes]:
 def sql(node: str, statement: str, timeout: float = 3.0) -> dict[str, object]:
     """Send a statement to the data node at `node`, host:port of its HTTP port."""
     try:
-        status, said = _ask("http://%s/sql" % node, {"query": statement}, timeout)
+        status, content = _request("http://%s/sql" % node, {"query": statement}, timeout)
         if status < 400:
-            return dict(json.loads(said))
+            return dict(json.loads(content))
     except (OSError, ValueError) as error:
         raise NoAnswer("%s: %s" % (node, error)) from error
-    raise Refused("%s: %d %s" % (node, status, said.decode(errors="replace")))
+    raise Refused("%s: %d %s" % (node, status, content.decode(errors="replace")))
 
 
 def get(url: str, timeout: float = 3.0) -> object:
@@ -59,9 +59,9 @@ def post(url: str, body: object, timeout: float = 3.0) -> object:
 
 def _json(url: str, body: object, timeout: float) -> object:
     try:
-        status, said = _ask(url, body, timeout)
+        status, content = _request(url, body, timeout)
         if status < 400:
-            return json.loads(said)
+            return json.loads(content)
     except (OSError, ValueError) as error:
         raise Refused("%s: %s" % (url, error)) from error
     raise Refused("%s: HTTP %d" % (url, status))

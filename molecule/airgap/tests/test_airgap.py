@@ -30,7 +30,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def made(inventory: Path, folder: Path) -> Run:
-    """Build the bundle with the playbook. HoraeDB comes from an image archive, the wheels from those that the lab has downloaded."""
+    """Build the bundle with the playbook. HoraeDB comes from an image archive, the wheels from the lab's cache."""
     layout = folder / "layout"
     if not layout.exists():
         program = Path(os.environ.get("HORAE_DB_BIN") or playbook.ROOT / "build" / "horaedb-server")
@@ -98,7 +98,7 @@ def test_three_commands_make_a_cluster(alone: Any, cluster: Cluster) -> None:
     rows.assert_kept()
 
 
-def test_the_same_again_changes_nothing(alone: Any) -> None:
+def test_a_second_run_changes_nothing(alone: Any) -> None:
     again = deployed(alone)
     assert again.rc == 0 and "changed=0" in again.stdout, again.stdout
 

@@ -22,9 +22,9 @@ HUSHED = "docker://127.0.0.1:1"
 def untouched(on: Callable[[str], Any]) -> Iterator[None]:
     """Check that the test leaves the host unchanged, including processes and ports."""
     hosts = {"one": on("one")}
-    before = fingerprint.take(hosts, fingerprint.LIVING)
+    before = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     yield
-    assert fingerprint.differences(before, fingerprint.take(hosts, fingerprint.LIVING)) == []
+    assert fingerprint.differences(before, fingerprint.take(hosts, fingerprint.CHANGING_PATHS)) == []
 
 
 def by_tag(reference: str) -> str:
@@ -37,9 +37,9 @@ def test_check_mode_knows_what_a_tag_means(operator: Operator, first: Any) -> No
     tags = {name: by_tag(reference) for name, reference in first.references.items()}
     run = operator.done("site", "--check", "--diff", **registry.variables(tags))
     assert run.changed, run.output
-    said = " ".join(run.output.split())
+    output = " ".join(run.output.split())
     for reference in first.references.values():
-        assert "[artifact.source]" in said and "write %s." % reference in said, run.output
+        assert "[artifact.source]" in output and "write %s." % reference in output, run.output
 
 
 def test_a_cluster_out_of_a_registry(operator: Operator, cluster: Cluster, shop: Registry, first: Any, on: Callable[[str], Any]) -> None:
@@ -92,7 +92,7 @@ def layers(images: Any) -> list[str]:
 
 @pytest.mark.usefixtures("rows", "untouched")
 @pytest.mark.parametrize(
-    ("breaks", "says"),
+    ("breaks", "expect"),
     [
         (no_such_digest, "it has no such tag or digest"),
         (no_such_tag, "it has no such tag or digest"),
@@ -101,10 +101,10 @@ def layers(images: Any) -> list[str]:
         (down, "nothing listens there"),
     ],
 )
-def test_an_image_that_cannot_be_had(operator: Operator, shop: Registry, second: Any, breaks: Any, says: str) -> None:
+def test_an_unavailable_image_is_refused(operator: Operator, shop: Registry, second: Any, breaks: Any, expect: str) -> None:
     """Breaks when the member, whose image is good, is changed before the data node's bad image is detected."""
     bad = breaks(shop, second, second.references[DB])
-    refused(operator, says, **registry.variables({**second.references, DB: bad}))
+    refused(operator, expect, **registry.variables({**second.references, DB: bad}))
 
 
 @pytest.mark.usefixtures("rows", "untouched")
@@ -113,7 +113,7 @@ def test_a_registry_that_dies_in_the_middle_of_a_pull(operator: Operator, shop: 
     with registry.cut(shop, 500_000) as proxy:
         dying = second.references[DB].replace(shop.host, proxy.host)
         refused(operator, "it broke off in the middle: try again", **registry.variables({**second.references, DB: dying}))
-        assert proxy.left <= 0, "the registry was not asked for so much that it could break off"
+        assert proxy.left <= 0, "the download was too short to be interrupted"
 
 
 @pytest.mark.usefixtures("rows", "untouched")
@@ -124,9 +124,9 @@ def test_a_login_that_is_wrong(operator: Operator, locked_shop: Registry, second
     assert "canary" not in run.output
 
 
-def refused(operator: Operator, says: str, **more: Any) -> Any:
+def refused(operator: Operator, expect: str, **more: Any) -> Any:
     """Check that the upgrade is refused with this message and the variables to correct."""
-    run = operator.refused("upgrade", says=("[artifact.binary] one:", says, "horaedb_binary"), **more)
+    run = operator.refused("upgrade", expect=("[artifact.binary] one:", expect, "horaedb_binary"), **more)
     assert "no host has been touched" in run.output, run.output
     return run
 
@@ -141,8 +141,8 @@ def test_an_upgrade_with_a_login_and_a_mirror(
     login = {"horaedb_cluster_registry_username": USER, "horaedb_cluster_registry_password": PASSWORD}
     run = operator.done("upgrade", "-vvv", **login, **registry.variables(mirrors))
     assert PASSWORD not in run.output
-    said = " ".join(run.output.split())
-    assert "[artifact.source]" in said and mirrors[DB][0] in said, run.output
+    output = " ".join(run.output.split())
+    assert "[artifact.source]" in output and mirrors[DB][0] in output, run.output
     assert_run(on("one"), second)
     assert cluster.assert_whole() == view
     rows.assert_kept()

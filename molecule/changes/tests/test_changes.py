@@ -53,7 +53,7 @@ EACH = [{name: value} for name, value in OTHERS.items()] if os.environ.get("HORA
 
 
 @pytest.mark.parametrize("names", TOGETHER, ids=lambda names: "%s and %d more" % (names[0], len(names) - 1))
-def test_what_a_living_cluster_cannot_take_is_refused(operator: Operator, cluster: Cluster, names: Sequence[str]) -> None:
+def test_impossible_changes_are_refused(operator: Operator, cluster: Cluster, names: Sequence[str]) -> None:
     """Breaks when a host is changed before the refusal, or when the message lacks the variable, the host, or whether move.yml can change it."""
     # If the leader's address differs from the inventory, the cluster's settings can't be read from it.
     if cluster.leader() == MOVED["horaemeta_address"]:
@@ -75,7 +75,7 @@ def shown(name: str) -> tuple[str, str]:
 
 
 @pytest.mark.parametrize("changes", EACH, ids=lambda changes: ",".join(changes) if len(changes) == 1 else "all")
-def test_what_rolls_is_rolled(operator: Operator, load: Load, cluster: Cluster, changes: dict[str, object]) -> None:
+def test_changes_are_applied_by_a_rolling_restart(operator: Operator, load: Load, cluster: Cluster, changes: dict[str, object]) -> None:
     """Breaks when check mode reports something else than the run does, when a second run changes something, or when a row is lost."""
     view = cluster.assert_whole()
     planned = operator.done("site", "--check", **changes)
@@ -88,7 +88,7 @@ def test_what_rolls_is_rolled(operator: Operator, load: Load, cluster: Cluster, 
     assert operator.done("site").changed == 0
 
 
-def test_ports_where_everybody_asks_are_rolled(operator: Operator, cluster: Cluster, machines: Machines) -> None:
+def test_ports_that_other_hosts_use_can_be_changed(operator: Operator, cluster: Cluster, machines: Machines) -> None:
     """Breaks when a port is used before its daemon has moved to it or afterwards: the restart then hangs, and the keepers find every data node silent."""
     view = cluster.assert_whole()
     there = replace(cluster, **{field: ROLLED[name] for field, name in PORTS.items()})  # type: ignore[arg-type]
@@ -115,11 +115,11 @@ def test_ports_where_everybody_asks_are_rolled(operator: Operator, cluster: Clus
     load.assert_kept()
 
 
-def test_a_port_that_somebody_has_costs_no_shard(operator: Operator, cluster: Cluster, machines: Machines) -> None:
+def test_a_port_in_use_costs_no_shard(operator: Operator, cluster: Cluster, machines: Machines) -> None:
     """Breaks when a data node stays stopped because its proxy can't be restarted with the new port."""
     view = cluster.assert_whole()
     with port_in_use(machines.on("db1"), 32379):
-        operator.refused("site", **{PROXY_PORT: 32379}, says=("horaedb-meta-proxy",))
+        operator.refused("site", **{PROXY_PORT: 32379}, expect=("horaedb-meta-proxy",))
         assert cluster.assert_whole() == view
     operator.done("site")
     assert operator.done("site").changed == 0

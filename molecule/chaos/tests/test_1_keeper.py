@@ -66,7 +66,7 @@ FAULTS: dict[str, tuple[Fault, set[str]]] = {
     "a data node's host without power": (without_power, {"db1"}),
     "two data nodes within 3 s": (two_within_three_seconds, {"db2", "db3"}),
 }
-CASES = [pytest.param(what, marks=[] if number == 0 else pytest.mark.asked("HORAE_FAULTS")) for number, what in enumerate(FAULTS)]
+CASES = [pytest.param(what, marks=[] if number == 0 else pytest.mark.only_with("HORAE_FAULTS")) for number, what in enumerate(FAULTS)]
 
 
 @pytest.mark.parametrize("what", CASES)
@@ -86,7 +86,7 @@ def test_a_node_that_comes_back_finds_its_shards(
 
 
 @pytest.mark.parametrize("what", [case for case in CASES if FAULTS[str(case.values[0])][1]])
-def test_without_the_keepers_the_same_costs_the_shards(
+def test_without_keepers_an_absent_node_loses_its_shards(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, what: str
 ) -> None:
     """Breaks when the shards survive without the keepers: the tests above would then prove nothing."""
@@ -108,7 +108,7 @@ def test_without_the_keepers_the_same_costs_the_shards(
 
 def cut_off_for_a_while(cluster: Cluster, keys: Keys, machines: Machines, view: dict[int, str], away: float) -> None:
     """Cut the leader off until the old leader follows a new one.
-    Then move the leadership once more, so that a member reloads the shard map from etcd.
+    Then move the leadership again, so that a member reloads the shard map from etcd.
     """
     with machines.cut_off(cluster.leader()):
         pass_time(away)
@@ -152,8 +152,8 @@ def test_a_leader_that_was_cut_off_takes_no_shard_from_the_next_one(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.asked("HORAE_FAULTS")
-def test_without_the_keepers_it_does(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
+@pytest.mark.only_with("HORAE_FAULTS")
+def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
     """Breaks when the shards survive without the keepers: the test above would then prove nothing."""
     view = cluster.assert_whole(30)
     with load.phase("the leader's cable pulled, for %g s without keepers, then `repair.yml`" % away):

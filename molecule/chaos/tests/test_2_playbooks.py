@@ -31,7 +31,7 @@ def replaced(before: Processes, after: Processes, unit: str) -> set[str]:
     return {host for host, name in before if name == unit and before[host, name].pid != after[host, name].pid}
 
 
-@pytest.mark.asked("HORAE_FAULTS")
+@pytest.mark.only_with("HORAE_FAULTS")
 def test_a_roll_stops_when_something_else_is_gone(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
@@ -46,8 +46,8 @@ def test_a_roll_stops_when_something_else_is_gone(
     with load.phase("`restart.yml`, and meanwhile a member and another data node are killed"):
         try:
             # After the check before the first node: that node restarts with everything healthy, the second one must not.
-            says = ("member meta2", "doesn't answer")
-            run = operator.refused("restart", "--limit", "db1,db2", extra=WITHOUT_LEADER, watch=once(GATE, RESTART, do=fail), says=says)
+            expect = ("member meta2", "doesn't answer")
+            run = operator.refused("restart", "--limit", "db1,db2", extra=WITHOUT_LEADER, watch=once(GATE, RESTART, do=fail), expect=expect)
             assert "data node db3" in run.output
             until(lambda: keys.differs(view), 15)
         finally:
@@ -59,7 +59,7 @@ def test_a_roll_stops_when_something_else_is_gone(
     assert keys.journal()[-1]["result"] == "failed"
 
 
-@pytest.mark.asked("HORAE_FAULTS")
+@pytest.mark.only_with("HORAE_FAULTS")
 def test_a_roll_waits_for_a_member_that_cannot_be_reached_for_a_while(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
@@ -79,8 +79,8 @@ def test_a_roll_waits_for_a_member_that_cannot_be_reached_for_a_while(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.asked("HORAE_FAULTS")
-def test_a_proxy_that_dies_and_clocks_that_differ_disturb_nobody(
+@pytest.mark.only_with("HORAE_FAULTS")
+def test_a_killed_proxy_and_wrong_clocks_are_harmless(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines
 ) -> None:
     """Breaks when a rolling restart compares the clocks of two hosts, or when a data node fails because its proxy restarts."""
@@ -112,7 +112,7 @@ def test_a_full_disk_stops_an_upgrade_before_anything_is_restarted(
     """Breaks when a full disk is detected only after other hosts have been restarted."""
     before = running()
     with machines.full_disk("db2", "/opt/horaedb"):
-        operator.refused("upgrade", says=("db2", "/opt/horaedb", "MiB free"), **programs.variables(programs.later(tmp_path, 1)))
+        operator.refused("upgrade", expect=("db2", "/opt/horaedb", "MiB free"), **programs.variables(programs.later(tmp_path, 1)))
     assert running() == before
     cluster.assert_whole()
 
@@ -125,7 +125,7 @@ def test_a_node_that_comes_up_with_a_wrong_configuration_is_put_back(
     # No etcd listens there: HoraeDB starts and answers, but never gets a shard lock.
     wrong = {"horaedb_settings": {"cluster_deployment": {"etcd_client": {"server_addrs": ["127.0.0.1:9"]}}}}
     with load.phase("`upgrade.yml` with a configuration that never gets ready"):
-        operator.refused("upgrade", hosts={host: {**PATIENCE, **wrong} for host in cluster.nodes}, says=("Failed to grant lease",))
+        operator.refused("upgrade", hosts={host: {**PATIENCE, **wrong} for host in cluster.nodes}, expect=("Failed to grant lease",))
     after = running()
     first = next(iter(cluster.nodes))
     assert replaced(before, after, "horaedb") == {first}

@@ -78,7 +78,7 @@ def _same(host: Any, before: Mapping[str, Process]) -> str | None:
 def test_a_member_that_hangs_in_its_container_is_killed_there(cluster: Cluster, rows: Rows, on: Callable[[str], Any]) -> None:
     """Breaks when the keeper kills only the container's client, so that the member keeps hanging or blocks the ports."""
     if daemons_of(cluster) == "real":
-        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs when it is asked to")
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
     rows.write()
     view, hangs = cluster.assert_whole(), Hangs(cluster, Keys(cluster), on)
     with hangs.met("one"):
@@ -133,14 +133,14 @@ def test_an_image_that_never_gets_ready_is_taken_back(
 ) -> None:
     """Breaks when the previous generation's image has been deleted, or when the name of its container is still in use."""
     view, before = cluster.assert_whole(), process(on("one"), "horaedb")
-    operator.refused("site", says=("simulated crash of this build",), horaedb_binary=broken("crash"), **PATIENCE)
+    operator.refused("site", expect=("simulated crash of this build",), horaedb_binary=broken("crash"), **PATIENCE)
     after = process(on("one"), "horaedb")
     assert (after.generation, after.pid != before.pid) == (before.generation, True)
     assert cluster.assert_whole() == view
     rows.assert_kept()
 
 
-def test_the_method_is_switched_on_a_living_host_and_the_rows_stay(
+def test_changing_the_install_method_keeps_the_rows(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], image: str, binaries: dict[str, Path]
 ) -> None:
     """Breaks when user, directories or ports differ between the installation methods, or when an old container remains."""

@@ -26,25 +26,25 @@ CONFIGS = {"horaemeta": "horaemeta.toml", "horaedb": "horaedb.toml", "horaedb-me
 EXPOSURE = 2.0
 
 
-def test_every_shard_is_served_where_the_view_and_the_record_say(cluster: Cluster) -> None:
+def test_served_shards_match_the_view_and_the_record(cluster: Cluster) -> None:
     """Breaks when site.yml succeeds although a shard is unmapped, not Ready, on another node, or recorded incorrectly."""
     view = cluster.assert_whole(timeout=0)
     assert set(view) == SHARDS
     assert set(view.values()) == set(cluster.nodes), "a data node without any shard"
 
 
-def test_the_cluster_tells_its_own_inventory(cluster: Cluster, tmp_path: Path) -> None:
+def test_the_inventory_plugin_lists_the_cluster(cluster: Cluster, tmp_path: Path) -> None:
     """Breaks when the inventory plugin omits a host or reports the wrong leader."""
     source = tmp_path / "horaemeta.yml"
     source.write_text(json.dumps({"plugin": "horaedb.cluster.horaemeta", "members": ["http://%s:2379" % cluster.members["meta2"]]}))
     surroundings = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
     command = ["ansible-inventory", "-i", str(source), "--list"]
-    said = subprocess.run(command, cwd=ROOT, env=surroundings, check=True, capture_output=True, text=True).stdout
-    told = json.loads(said, object_hook=lambda found: found.get("__ansible_unsafe", found))
-    known = {host: told["_meta"]["hostvars"][host]["ansible_host"] for group in ("horaemeta", "horaedb") for host in told[group]["hosts"]}
+    output = subprocess.run(command, cwd=ROOT, env=surroundings, check=True, capture_output=True, text=True).stdout
+    listing = json.loads(output, object_hook=lambda found: found.get("__ansible_unsafe", found))
+    known = {host: listing["_meta"]["hostvars"][host]["ansible_host"] for group in ("horaemeta", "horaedb") for host in listing[group]["hosts"]}
     assert sorted(known.values()) == sorted((*cluster.members.values(), *cluster.nodes.values()))
-    assert [known[host] for host in told["horaemeta_leader"]["hosts"]] == [cluster.members[cluster.leader()]]
-    assert {shard for host in told["horaedb"]["hosts"] for shard in told["_meta"]["hostvars"][host]["horaedb_shards"]} == SHARDS
+    assert [known[host] for host in listing["horaemeta_leader"]["hosts"]] == [cluster.members[cluster.leader()]]
+    assert {shard for host in listing["horaedb"]["hosts"] for shard in listing["_meta"]["hostvars"][host]["horaedb_shards"]} == SHARDS
 
 
 def test_rows_written_through_each_node_are_read_through_all(rows: Rows) -> None:
@@ -60,8 +60,8 @@ def test_each_daemon_runs_for_good_and_in_its_sandbox(name: str, unit: str, user
     assert host.service(unit).is_enabled and host.service(unit).is_running
     pid = host.check_output("systemctl show --property=MainPID --value %s", unit)
     assert host.check_output("stat -c %%U /proc/%s", pid) == user
-    said = host.check_output("systemd-analyze security --no-pager %s", unit).splitlines()[-1]
-    assert float(said.split(":")[1].split()[0]) < EXPOSURE, said
+    output = host.check_output("systemd-analyze security --no-pager %s", unit).splitlines()[-1]
+    assert float(output.split(":")[1].split()[0]) < EXPOSURE, output
     config = host.file("/opt/%s/current/%s" % (unit, CONFIGS[unit]))
     folder = host.file(host.check_output("readlink -f /opt/%s/current", unit))
     log = host.file("/var/log/%s/%s.log" % (unit, unit))

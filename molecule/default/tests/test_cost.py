@@ -34,7 +34,7 @@ def assert_within(executions: Counter[tuple[str, str]], least: int, most: int, c
 
 
 def test_the_first_deployment_is_within_its_budget(cluster: Cluster) -> None:
-    """Breaks when a first deployment runs more than three modules per daemon, or more than two for the cluster. It counts those of converge."""
+    """Breaks when a first deployment runs more than three modules per daemon, or more than two for the cluster. It counts the modules of converge."""
     logs = sorted(Path(os.environ["HORAE_COUNT"]).glob("executions-*"))
     runs = [Counter(tuple(line.split(" ", 1)) for line in log.read_text().splitlines()) for log in logs]
     first = next(run for run in runs if run["meta1", DAEMON])
@@ -42,7 +42,7 @@ def test_the_first_deployment_is_within_its_budget(cluster: Cluster) -> None:
     assert_within(first, 1, 3, cluster)
 
 
-def test_a_run_without_changes_asks_each_host_little(cluster: Cluster, operator: Operator) -> None:
+def test_a_run_without_changes_is_within_its_budget(cluster: Cluster, operator: Operator) -> None:
     """Breaks when site.yml runs a module although a shell command has found no change, more than two for the cluster, or an additional task."""
     run = operator.deploy()
     assert run.changed == 0, run.output
@@ -57,7 +57,7 @@ def test_the_status_needs_no_module(operator: Operator) -> None:
     assert run.rc == 0 and not run.executions, (run.executions, run.output)
 
 
-@pytest.mark.asked("HORAE_SECONDS")
+@pytest.mark.only_with("HORAE_SECONDS")
 def test_a_run_without_changes_is_near_the_floor(
     cluster: Cluster, inventory: Path, operator: Operator, tmp_path_factory: pytest.TempPathFactory
 ) -> None:

@@ -15,7 +15,7 @@ UNIT = "/etc/systemd/system/horaemeta.service"
 ROTATION = "/etc/logrotate.d/horaedb"
 
 
-def test_files_edited_by_hand_are_mended(
+def test_files_edited_by_hand_are_restored(
     operator: Operator, cluster: Cluster, on: Callable[[str], Any], processes: Callable[[], Processes]
 ) -> None:
     """Breaks when an edit isn't detected, when a process that may have read it isn't restarted, or when other processes are."""

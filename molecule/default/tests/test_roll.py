@@ -65,7 +65,7 @@ def test_members_are_rolled_one_by_one_and_the_leader_last(
     rows.assert_kept()
 
 
-def test_a_plan_tells_what_a_change_would_restart(operator: Operator, cluster: Cluster, processes: Callable[[], Processes]) -> None:
+def test_the_plan_lists_the_restarts(operator: Operator, cluster: Cluster, processes: Callable[[], Processes]) -> None:
     """Breaks when plan.yml changes something, or reports fewer changes than site.yml would make."""
     before = processes()
     run = operator.run(path="playbooks/plan.yml", horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
@@ -76,23 +76,23 @@ def test_a_plan_tells_what_a_change_would_restart(operator: Operator, cluster: C
     assert processes() == before
 
 
-def test_the_status_tells_where_hosts_differ_from_the_inventory(
+def test_the_status_reports_drift(
     operator: Operator, cluster: Cluster, on: Callable[[str], Any], tmp_path: pathlib.Path
 ) -> None:
     """Breaks when status.yml misses a change that wasn't deployed, reports a difference that doesn't exist, or changes a host.
     Also breaks when one host that can't be compared hides the results of the others.
     """
-    asked = {"horaedb_cluster_status_drift": True, "horaedb_cluster_status_fail": "never"}
+    options = {"horaedb_cluster_status_drift": True, "horaedb_cluster_status_fail": "never"}
     unknown, *others = cluster.nodes
     nowhere = {unknown: {"horaedb_binary": "/nonexistent/horaedb-server"}}
-    run = operator.run(path="playbooks/status.yml", hosts=nowhere, **asked, horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
+    run = operator.run(path="playbooks/status.yml", hosts=nowhere, **options, horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
     assert run.rc == 0, run.output
     assert re.search("warning  %s: horaedb .*compared" % unknown, run.output), run.output
     for host in others:
         assert re.search("warning  %s: .*configuration .*horaedb" % host, run.output), run.output
         assert not on(host).file("/opt/horaedb/staged").exists
     # Check mode gives the same result, because status.yml changes nothing.
-    same = operator.run("--check", path="playbooks/status.yml", **asked, horaedb_cluster_status_file=str(tmp_path / "status.json"))
+    same = operator.run("--check", path="playbooks/status.yml", **options, horaedb_cluster_status_file=str(tmp_path / "status.json"))
     assert same.rc == 0 and "differs from the inventory" not in same.output and "didn't run" not in same.output, same.output
     assert json.loads((tmp_path / "status.json").read_text())["drift"] == []
 
@@ -114,7 +114,7 @@ def test_data_nodes_are_rolled_one_by_one_without_losing_a_table(
     rows.assert_kept()
 
 
-def test_the_same_again_changes_nothing(operator: Operator, processes: Callable[[], Processes]) -> None:
+def test_a_second_run_changes_nothing(operator: Operator, processes: Callable[[], Processes]) -> None:
     """Breaks when a second run restarts or stages the same configuration again."""
     before = processes()
     assert operator.deploy().changed == 0

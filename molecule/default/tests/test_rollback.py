@@ -55,7 +55,7 @@ def test_a_binary_that_never_gets_ready(
     broken: Callable[[str, str], str],
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Breaks when a daemon that runs but never answers stays on a host or reaches a second one. `operations` tests one that crashes.
+    """Breaks when a daemon that runs but never answers stays on a host or reaches a second one. `operations` tests a daemon that crashes.
     Also breaks when the progress output doesn't name the data node that the run is waiting for.
     """
     for name, value in {"ANSIBLE_CALLBACKS_ENABLED": "horaedb.cluster.progress", "HORAEDB_PROGRESS_EVERY": "2", "HORAEDB_PROGRESS_MISSING": "3"}.items():

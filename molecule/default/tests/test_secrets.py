@@ -29,7 +29,7 @@ def test_the_canaries_are_where_they_belong(on: Callable[[str], Any]) -> None:
         assert canary.holders(on(name))
 
 
-def test_nobody_else_on_a_host_can_read_a_secret(hosts: Iterable[Any]) -> None:
+def test_other_users_cannot_read_secrets(hosts: Iterable[Any]) -> None:
     """Breaks when other users can read a file with a secret, or when a process argument, systemd or the journal contains one."""
     assert [leak for host in hosts for leak in canary.leaks_on(host)] == []
 

@@ -58,20 +58,20 @@ def test_wiped_members_are_restored_from_a_backup(
     [backup] = tmp_path.glob("*.snapshot")
     described = backup.with_suffix(".json").read_text()
     assert "canary" not in described and "HORAE_TEST_PASSWORD" in described
-    told = json.loads(described)
-    assert told["snapshot"]["size"] == backup.stat().st_size and told["snapshot"]["revision"] > 10 and told["snapshot"]["keys"] > 10
-    assert told["summary"]["healthy"] and told["configurations"]["db1"]["horaedb"]["file"]["node"]["addr"] == cluster.nodes["db1"]
+    description = json.loads(described)
+    assert description["snapshot"]["size"] == backup.stat().st_size and description["snapshot"]["revision"] > 10 and description["snapshot"]["keys"] > 10
+    assert description["summary"]["healthy"] and description["configurations"]["db1"]["horaedb"]["file"]["node"]["addr"] == cluster.nodes["db1"]
     with load.phase("`restore.yml`, the disks of all members were lost"):
         wipe(machines, cluster.members)
-        operator.refused("site", says=("[data.members-empty]", "db1, db2, db3 hold data"))
+        operator.refused("site", expect=("[data.members-empty]", "db1, db2, db3 hold data"))
         # The message lists the available snapshots. A truncated or unrelated file changes nothing.
-        operator.refused("restore", says=("horaemeta_restore_from=meta2:/var/backups/horaemeta/", "revision"))
+        operator.refused("restore", expect=("horaemeta_restore_from=meta2:/var/backups/horaemeta/", "revision"))
         spoiled, foreign = tmp_path / "spoiled", tmp_path / "foreign"
         spoiled.write_bytes(backup.read_bytes()[:-5000])
-        operator.refused("restore", says=("checksum is wrong",), **restore_from(spoiled))
+        operator.refused("restore", expect=("checksum is wrong",), **restore_from(spoiled))
         machines.on("meta1").check_output(FOREIGN_SNAPSHOT)
         foreign.write_bytes(machines.on("meta1").file("/srv/foreign.snapshot").content)
-        operator.refused("restore", says=("contains none of",), **restore_from(foreign))
+        operator.refused("restore", expect=("contains none of",), **restore_from(foreign))
         assert [member for member in cluster.members if machines.on(member).service("horaemeta").is_running] == []
         operator.done("restore", **restore_from(backup))
         assert cluster.assert_whole(90) == view
@@ -119,12 +119,12 @@ def test_metadata_come_back_on_fewer_members_while_a_host_is_dead(operator: Oper
 
 def test_tables_that_came_and_went_since_the_snapshot(operator: Operator, cluster: Cluster, machines: Machines) -> None:
     """Breaks when a dropped table keeps its shard from opening, or when a new table shows the rows of a lost one after a restart."""
-    asked, kept = cluster.sql("db1"), Rows(cluster, "kept")
+    endpoint, kept = cluster.sql("db1"), Rows(cluster, "kept")
     kept.write()
     gone = spread(cluster, "gone")
     operator.done("backup")
     for [table] in gone.values():
-        sql(asked, "DROP TABLE %s" % table)
+        sql(endpoint, "DROP TABLE %s" % table)
     # HoraeMeta reserves table IDs in blocks of 20, and a new leader starts with the next block.
     cluster.move_leader(next(member for member in cluster.members if member != cluster.leader()))
     Rows(cluster, "lost").write()
@@ -140,7 +140,7 @@ def test_tables_that_came_and_went_since_the_snapshot(operator: Operator, cluste
     assert min(process(machines.on(host), "horaedb").started for host in cluster.nodes) > crashed
     kept.assert_kept()
     for table in new.owners.values():
-        assert len(sql(asked, "SELECT value FROM %s" % table)["rows"]) == 2  # type: ignore[arg-type]
+        assert len(sql(endpoint, "SELECT value FROM %s" % table)["rows"]) == 2  # type: ignore[arg-type]
 
 
 def test_a_repair_ends_a_restore_that_was_cut_off(operator: Operator, cluster: Cluster, keys: Keys, machines: Machines) -> None:
@@ -187,5 +187,5 @@ def test_a_timer_saves_the_metadata_without_a_controller(operator: Operator, mac
     operator.done("schedule_backups")
     assert meta2.run("systemctl is-active horaemeta-snapshot.timer").rc != 0
     youngest = (time.monotonic() - taken) // 60
-    told = re.search(r"last snapshot of the metadata: (\d+) min ago, on meta2", operator.done("status").output)
-    assert told and youngest <= int(told[1]) <= (time.monotonic() - began) // 60
+    age_match = re.search(r"last snapshot of the metadata: (\d+) min ago, on meta2", operator.done("status").output)
+    assert age_match and youngest <= int(age_match[1]) <= (time.monotonic() - began) // 60

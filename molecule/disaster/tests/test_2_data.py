@@ -35,7 +35,7 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
         failed = operator.run("backup_data", extra={"horaedb_data_backup_dir": "/srv/copies"})
     assert failed.rc != 0 and "/srv/copies is on the system disk" in " ".join(failed.output.split())
     assert cluster.assert_whole() == view, "a data node that can't be copied stays away"
-    assert not db1.file("/var/lib/horaedb/.held-data").exists, "what nobody writes any more takes room"
+    assert not db1.file("/var/lib/horaedb/.held-data").exists, "the held data still uses disk space"
     with load.phase("`backup_data.yml`, one data node, killed twice"):
         operator.killed("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"}, at=COPYING)
         operator.done("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"})
@@ -46,13 +46,13 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
     [copy] = db1.check_output("ls /srv/copies/*.sha256").split()
     copy = copy[: -len(".sha256")]
     restore: dict[str, Any] = {"extra": {"horaedb_data_restore_from": copy}}
-    operator.refused("restore_data", "--limit", "db1", says=("db1 serves its shards", "nothing to restore"), **restore)
+    operator.refused("restore_data", "--limit", "db1", expect=("db1 serves its shards", "nothing to restore"), **restore)
     lose_disk(db1)
     db1.check_output("cp %s /srv/whole && truncate -s -1 %s" % (copy, copy))
-    operator.refused("restore_data", "--limit", "db1", says=(copy, "is damaged"), **restore)
+    operator.refused("restore_data", "--limit", "db1", expect=(copy, "is damaged"), **restore)
     db1.check_output("mv /srv/whole %s" % copy)
     other = {"horaedb_data_restore_from": copy.replace("-db1-", "-db2-")}
-    operator.refused("restore_data", "--limit", "db1", says=("is a copy of db2",), extra=other)
+    operator.refused("restore_data", "--limit", "db1", expect=("is a copy of db2",), extra=other)
     operator.killed("restore_data", "--limit", "db1", at={"half restored": ["TASK [horaedb.cluster.horaedb : Restore its data]"]}, kill_after=0.5, **restore)
     restored = operator.done("restore_data", "--limit", "db1", **restore)
     assert re.search(r"Removed from HoraeMeta, [^:]*: [\w, ]*\b%s\b" % since, " ".join(restored.output.split()))
@@ -60,7 +60,7 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
     rows.assert_kept()
     make(cluster, since)
     # Rows written after the backup were only on the lost disk.
-    load.begin_anew()
+    load.start_again()
     assert operator.done("site").changed == 0
 
 
@@ -71,20 +71,20 @@ def test_a_disk_without_a_copy_costs_its_own_tables_and_no_other(operator: Opera
     table = rows.owners["db2"]
     consent: dict[str, Any] = {"extra": {"horaedb_lost_disk": "db2"}}
     db2.check_output("systemctl stop horaedb")
-    operator.refused("replace_disk", "--limit", "db2", says=("disk of db2 has data of the shards"), **consent)
+    operator.refused("replace_disk", "--limit", "db2", expect=("disk of db2 has data of the shards"), **consent)
     lose_disk(db2)
     db2.check_output("ln -s wal /var/lib/horaedb/wal")
-    operator.refused("replace_disk", "--limit", "db2", says=("the data directory can't be read", "/var/lib/horaedb/wal"), **consent)
+    operator.refused("replace_disk", "--limit", "db2", expect=("the data directory can't be read", "/var/lib/horaedb/wal"), **consent)
     db2.check_output("rm /var/lib/horaedb/wal")
-    operator.refused("replace_disk", "--limit", "db2", says=(table, "-e horaedb_lost_disk=db2"))
+    operator.refused("replace_disk", "--limit", "db2", expect=(table, "-e horaedb_lost_disk=db2"))
     forget = "TASK [horaedb.cluster.horaedb : Delete the metadata of lost tables"
     operator.killed("replace_disk", "--limit", "db2", at={"with its tables forgotten": [forget, "changed: [db2]"]}, **consent)
     operator.done("replace_disk", "--limit", "db2", **consent)
     assert cluster.assert_whole() == view
     rows.lost("db2")
     rows.assert_kept()
-    load.begin_anew()
-    anew = Rows(cluster, "anew")
-    anew.write()
-    anew.assert_kept()
+    load.start_again()
+    new_rows = Rows(cluster, "rewritten")
+    new_rows.write()
+    new_rows.assert_kept()
     assert operator.done("site").changed == 0

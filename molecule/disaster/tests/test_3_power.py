@@ -9,22 +9,22 @@ from tests.support.operator import Operator
 
 
 def test_everything_is_stopped_and_comes_back(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a shard is forgotten between the stop of its node and that of the members, or when an interrupted stop can't be repeated."""
+    """Breaks when a shard is forgotten between stopping its node and stopping the members, or when an interrupted stop can't be repeated."""
     view = cluster.assert_whole()
     # Data nodes lose their shard locks if all members are down.
-    operator.refused("stop", "--limit", "horaemeta", says=("db1, db2, db3 would keep running",))
+    operator.refused("stop", "--limit", "horaemeta", expect=("db1, db2, db3 would keep running",))
     assert cluster.assert_whole() == view
     with load.phase("`stop.yml` and `start.yml`, each killed once"):
         operator.killed("stop", at={"with its members left": ["PLAY [Stop the members"]})
         for _again in range(2):
             operator.done("stop")
             assert running(machines, cluster) == []
-        operator.refused("move", hosts={"meta2": {"horaemeta_peer_port": 22380}}, says=("meta1, meta2, meta3", "quorum", "start.yml", "No host has been touched"))
+        operator.refused("move", hosts={"meta2": {"horaemeta_peer_port": 22380}}, expect=("meta1, meta2, meta3", "quorum", "start.yml", "No host has been touched"))
         operator.killed("start", at={"with its members alone": ["PLAY [Install and configure the data nodes"]})
         operator.done("start")
         assert cluster.assert_whole() == view
         until(load.writer.refused, 30)
-    operator.refused("remove_node", "--limit", "db1", says=("static topology", "only copy of its tables", "No host has been touched"))
+    operator.refused("remove_node", "--limit", "db1", expect=("static topology", "only copy of its tables", "No host has been touched"))
     assert operator.done("site").changed == 0
 
 

@@ -22,7 +22,7 @@ def test_two_members_that_come_back_after_a_restore_are_not_taken_for_the_cluste
             operator.done("restore", extra={"horaemeta_restore_from": "meta3"}, **left)
             operator.done("site", **left)
         until(lambda: None if agreed_leader(cluster) in gone else "the old members have no leader", 60)
-        refused = operator.refused("site", says=("they are 2 clusters", "meta1 and meta2; meta3", "systemctl disable --now horaemeta"))
+        refused = operator.refused("site", expect=("they are 2 clusters", "meta1 and meta2; meta3", "systemctl disable --now horaemeta"))
         assert refused.changed == 0
         for host in gone:
             machines.on(host).check_output("systemctl disable --now horaemeta")

@@ -137,7 +137,7 @@ def test_another_place_for_the_objects_is_refused(operator: Operator, storage: S
     assert {host: process(hosts[host], "horaedb") for host in before} == before
 
 
-def test_the_same_again_changes_nothing_and_asks_each_node_once(operator: Operator, storage: Storage, cluster: Cluster) -> None:
+def test_a_second_run_changes_nothing_and_checks_each_node_once(operator: Operator, storage: Storage, cluster: Cluster) -> None:
     """Breaks when a cluster takes its own marker, objects and topics for another cluster's, or when a run tests the storage more than once per node."""
     before = storage.s3.text(BUCKET, MARK)
     run = operator.run()
@@ -182,7 +182,7 @@ def test_the_scheduler_is_frozen_and_a_second_cluster_is_made(operator: Operator
     until(cluster.problem, 30)
 
 
-def test_who_had_the_shards_of_a_node_that_was_out_is_restarted_before_it_goes_again(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
+def test_temporary_shard_owners_are_restarted_before_the_next_downtime(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
     """Breaks when a shard may return to a process that had it during the first downtime, or when site.yml restarts data nodes for this more than once."""
     before = {node: process(hosts[node], "horaedb") for node in cluster.nodes}
     rows = Rows(cluster, "out")
@@ -232,9 +232,9 @@ def missing(left: Cluster, rows: Rows) -> str | None:
             return "the view has shards %s" % sorted(view)
         for host in left.nodes:
             for table in rows.owners.values():
-                said = sql(left.sql(host), "SELECT value FROM %s" % table)["rows"]
-                if len(said) != 5:  # type: ignore[arg-type]
-                    return "%s has %s" % (table, said)
+                values = sql(left.sql(host), "SELECT value FROM %s" % table)["rows"]
+                if len(values) != 5:  # type: ignore[arg-type]
+                    return "%s has %s" % (table, values)
     except (Refused, KeyError) as refused:
         return str(refused)
     return None

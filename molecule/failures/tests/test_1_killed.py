@@ -36,8 +36,8 @@ class Killer:
 
     def kill(self, name: str, *arguments: str, after_each: Callable[[], object] = lambda: None, **more: Any) -> None:
         """Kill runs at tasks of a successful run. Each run starts with the state that the previous one left."""
-        said = self._operator.said(name, *arguments, extra=more.get("extra")) or self._operator.run(name, *arguments, "--check", **more).output
-        tasks = kills.chosen(said, KILLS)
+        output = self._operator.shortest_output(name, *arguments, extra=more.get("extra")) or self._operator.run(name, *arguments, "--check", **more).output
+        tasks = kills.chosen(output, KILLS)
         ended: list[bool] = []
 
         def start(kill_at: Callable[[str], bool], kill_after: float) -> Run:
@@ -66,7 +66,7 @@ def killer(operator: Operator, load: Load, cluster: Cluster, on: Callable[[str],
     return Killer(operator, load, cluster, on, places)
 
 
-@pytest.mark.asked(kills.VARIABLE)
+@pytest.mark.only_with(kills.VARIABLE)
 def test_a_restart_killed_anywhere_is_made_again(killer: Killer, cluster: Cluster, load: Load, keys: Keys) -> None:
     """Breaks when the lock of a dead controller blocks the next run, or when the data node loses its protection."""
     view = cluster.assert_whole()
@@ -92,7 +92,7 @@ def test_an_upgrade_killed_anywhere_is_completed(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.asked(kills.VARIABLE)
+@pytest.mark.only_with(kills.VARIABLE)
 def test_a_downtime_killed_anywhere_begins_and_ends(killer: Killer, cluster: Cluster, keys: Keys, machines: Machines) -> None:
     """Breaks when a node is stopped without a record, so that its downtime can't be ended, or when it loses its protection with the controller."""
     view = cluster.assert_whole()
@@ -105,7 +105,7 @@ def test_a_downtime_killed_anywhere_begins_and_ends(killer: Killer, cluster: Clu
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.asked(kills.VARIABLE)
+@pytest.mark.only_with(kills.VARIABLE)
 def test_work_on_hosts_killed_anywhere_is_done_again(killer: Killer, cluster: Cluster, keys: Keys) -> None:
     """Breaks when a host that an interrupted run took out of service blocks the next run, or stays out of service."""
     view = cluster.assert_whole()

@@ -28,7 +28,7 @@ def with_keepers(*cases: bool, long: tuple[bool, ...] = ()) -> pytest.MarkDecora
     """Run a test with or without keepers. `long`: cases that only run if HORAE_HANGS is set."""
     names = {True: "keepers", False: "no keepers"}
     return pytest.mark.parametrize(
-        "keepers", [pytest.param(case, id=names[case], marks=[pytest.mark.asked(VARIABLE)] if case in long else []) for case in cases], indirect=True
+        "keepers", [pytest.param(case, id=names[case], marks=[pytest.mark.only_with(VARIABLE)] if case in long else []) for case in cases], indirect=True
     )
 
 
@@ -44,7 +44,7 @@ FOR_EVER = 12.0
 @pytest.fixture(scope="module", autouse=True)
 def simulators(cluster: Cluster, operator: Operator) -> None:  # noqa: ARG001
     if daemons_of(cluster) == "real":
-        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs when it is asked to")
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
 
 
 @pytest.fixture(scope="module")
@@ -192,15 +192,15 @@ def test_without_keepers_it_hangs_until_a_repair(
         until(lambda: None if hangs.hung(SECOND) else "%s doesn't hang" % SECOND, 5)
         began = time.monotonic()
         pass_time(2)
-        said = operator.run("status").output
+        output = operator.run("status").output
         pass_time(FOR_EVER, since=began)
         assert hangs.hung(SECOND)
         repaired = time.monotonic()
         looked: list[float] = []
         operator.done("repair", watch=once(FIRST_LOOK, do=lambda: looked.append(time.monotonic())))
-    assert any(SECOND in line and "HANGS" in line for line in said.splitlines()), said
+    assert any(SECOND in line and "HANGS" in line for line in output.splitlines()), output
     answered = [one for one in phase.attempts if one.error is None and began + 1 < one.at < repaired]
-    assert answered == [], "somebody read beside a leader that hangs"
+    assert answered == [], "a read succeeded while the leader hung"
     assert cluster.assert_whole() == view
     assert_bounded(phase, LOOKED + looked[0] - began)
     assert any(SECOND in line and "cured" in line for line in operator.done("status").output.splitlines())

@@ -18,10 +18,10 @@ SHARDS = "horaemeta_default_cluster_shard_total"
 
 @dataclass(frozen=True)
 class Case:
-    """A change that breaks a rule. `says`: words of the one message that starts with the rule."""
+    """A change that breaks a rule. `expect`: words of the one message that starts with the rule."""
 
     rule: str
-    says: Sequence[str]
+    expect: Sequence[str]
     everywhere: Variables = field(default_factory=dict)
     hosts: Mapping[str, Variables] = field(default_factory=dict)
     groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
@@ -60,7 +60,7 @@ WARNED = [
     Case("settings.schema", ["horaemeta_version", "2.9.0", "2.1.0"], {"horaemeta_version": "2.9.0"}),
 ]
 
-SUDO = {"ansible_user": "ops-asked", "ansible_become": True}
+SUDO = {"ansible_user": "ops-password", "ansible_become": True}
 # These need a shell command on the host, but no module.
 UNUSABLE_HOSTS = [
     (

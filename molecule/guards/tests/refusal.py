@@ -39,10 +39,10 @@ def names(cases: Sequence[Case]) -> str:
 
 def assert_named(ended: Run, case: Case, site: Site) -> None:
     """Check that the message of the case's rule contains all expected words."""
-    assert_said(ended, ["[%s]" % case.rule, *(filled(word, site) for word in case.says)])
+    assert_line(ended, ["[%s]" % case.rule, *(filled(word, site) for word in case.expect)])
 
 
-def assert_said(ended: Run, words: Sequence[str]) -> None:
+def assert_line(ended: Run, words: Sequence[str]) -> None:
     """Check that one line contains all words, and that the output has no traceback."""
-    assert any(all(word in line for word in words) for line in ended.output.splitlines()), "no line says %s" % (words,)
+    assert any(all(word in line for word in words) for line in ended.output.splitlines()), "no line contains %s" % (words,)
     assert "Traceback" not in ended.output

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from cases import BLOCKED, FRESH, NO_PACKAGE, STALE_DATA, STATIC, TAKEN, UNREACHABLE, UNUSABLE_HOSTS, WARNED, Case
 from conftest import Hosts
-from refusal import assert_named, assert_refused, assert_said, names, run
+from refusal import assert_line, assert_named, assert_refused, names, run
 
 from lab import network
 from tests.support import fingerprint
@@ -41,7 +41,7 @@ def test_a_host_that_cannot_be_deployed_to_is_refused(cases: Sequence[Case], sit
 
 
 @pytest.mark.parametrize("cases", FRESH, ids=names)
-def test_what_the_hosts_say_together_is_refused(cases: Sequence[Case], site: Site) -> None:
+def test_conflicts_between_hosts_and_inventory_are_refused(cases: Sequence[Case], site: Site) -> None:
     """Breaks when the facts of the hosts aren't compared with the inventory."""
     ended = run(site, *cases)
     assert_refused(ended, cases, site)
@@ -98,10 +98,10 @@ def test_an_inventory_without_the_groups_is_not_taken_for_a_success(site: Site) 
     """Breaks when a run without any host succeeds, or fails with a template error."""
     ended = site.run(groups={"horaemeta": [], "horaedb": []})
     assert ended.rc != 0
-    assert_said(ended, ["groups", "horaemeta", "horaedb", "inventory"])
+    assert_line(ended, ["groups", "horaemeta", "horaedb", "inventory"])
 
 
-def test_what_is_only_unwise_is_said_and_not_refused(site: Site) -> None:
+def test_warnings_do_not_stop_the_run(site: Site) -> None:
     """Breaks when a warning is missing, or when the run refuses to continue because of it."""
     ended = run(site, *WARNED, options=["--check"])
     assert ended.rc == 0
@@ -109,9 +109,9 @@ def test_what_is_only_unwise_is_said_and_not_refused(site: Site) -> None:
         assert_named(ended, case, site)
 
 
-def test_a_controller_without_tomli_w_is_told_what_to_install(site: Site, tmp_path: Path) -> None:
+def test_missing_tomli_w_is_reported_with_the_install_command(site: Site, tmp_path: Path) -> None:
     """Breaks when a missing library causes a traceback, or is detected after a host was changed."""
     (tmp_path / "tomli_w.py").write_text("raise ModuleNotFoundError('No module named tomli_w', name='tomli_w')\n")
     ended = site.run(prefix=["env", "PYTHONPATH=%s" % tmp_path])
     assert ended.rc != 0
-    assert_said(ended, ["tomli-w", "pip install"])
+    assert_line(ended, ["tomli-w", "pip install"])

@@ -8,7 +8,7 @@ from contextlib import ExitStack, contextmanager
 from typing import Any
 
 from conftest import Hosts
-from refusal import assert_said
+from refusal import assert_line
 
 from tests.support.cluster import Cluster
 from tests.support.rows import Rows
@@ -45,13 +45,13 @@ def test_a_network_that_is_in_the_way_is_found_before_there_is_a_cluster(site: S
         again_free.enter_context(port_in_use(hosts["db1"], 5440))
         found = site.run(path="playbooks/preflight.yml")
     assert found.rc != 0
-    assert_said(found, ["PROBLEM  meta1: ", "2380", "from meta2", "firewall-cmd"])
-    assert_said(found, ["PROBLEM  meta2: ", "2380", "from meta3", "MTU"])
-    assert_said(found, ["79 of 81 connections work"])
-    assert_said(found, ["PROBLEM  db1: ", "port 5440", "python3"])
+    assert_line(found, ["PROBLEM  meta1: ", "2380", "from meta2", "firewall-cmd"])
+    assert_line(found, ["PROBLEM  meta2: ", "2380", "from meta3", "MTU"])
+    assert_line(found, ["79 of 81 connections work"])
+    assert_line(found, ["PROBLEM  db1: ", "port 5440", "python3"])
     again = site.run(path="playbooks/preflight.yml")
     assert again.rc == 0, again.output
-    assert_said(again, ["81 of 81 connections work"])
+    assert_line(again, ["81 of 81 connections work"])
     assert again.changed == 0
 
 
@@ -69,9 +69,9 @@ def test_a_member_on_a_half_written_directory_leaves_the_others_running(site: Si
     assert ended.rc != 0
     # The module polls, so on a busy machine it may count one more crash.
     assert all(int(times) >= 3 for times in re.findall(r"horaemeta: .* the process died (\d+) times in", ended.output))
-    assert_said(ended, ["horaemeta", "the process died", "times in"])
-    assert_said(ended, ["failed to open database"])
-    assert_said(ended, ["no earlier generation", "stopped and disabled"])
+    assert_line(ended, ["horaemeta", "the process died", "times in"])
+    assert_line(ended, ["failed to open database"])
+    assert_line(ended, ["no earlier generation", "stopped and disabled"])
     assert {host: counts["failed"] for host, counts in ended.recap.items()} == {**dict.fromkeys((*MEMBERS, *NODES), 0), "meta3": 1}
     assert not hosts["meta3"].service("horaemeta").is_running
     assert not hosts["meta3"].service("horaemeta").is_enabled
@@ -87,18 +87,18 @@ def test_a_port_in_use_is_named_with_its_holder(site: Site, hosts: Hosts) -> Non
     with port_in_use(hosts["meta3"], 2379) as pid:
         ended = site.run()
     assert ended.rc != 0
-    assert_said(ended, ["connection.port", "meta3", "port 2379", "pid %d" % pid, "python3"])
+    assert_line(ended, ["connection.port", "meta3", "port 2379", "pid %d" % pid, "python3"])
     assert not hosts["meta3"].service("horaemeta").is_running
     assert {member: process(hosts[member], "horaemeta") for member in before} == before
 
 
-def test_full_disks_of_three_nodes_are_told_apart(site: Site, hosts: Hosts) -> None:
+def test_each_full_disk_is_reported(site: Site, hosts: Hosts) -> None:
     """Breaks when a full disk is detected only while writing, when only the first host's problem is reported, or when members are affected."""
     with small_disk(hosts["db1"], "/opt/horaedb"), small_disk(hosts["db2"], "/var/lib/horaedb"), small_disk(hosts["db3"], "/opt/horaedb"):
         ended = site.run()
     assert ended.rc != 0
-    assert_said(ended, ["/opt/horaedb", "MiB free"])
-    assert_said(ended, ["/var/lib/horaedb", "MiB free"])
+    assert_line(ended, ["/opt/horaedb", "MiB free"])
+    assert_line(ended, ["/var/lib/horaedb", "MiB free"])
     for node in NODES:
         assert ended.recap[node]["failed"] == 1
         assert not hosts[node].service("horaedb").is_running
@@ -107,7 +107,7 @@ def test_full_disks_of_three_nodes_are_told_apart(site: Site, hosts: Hosts) -> N
         assert hosts[member].service("horaemeta").is_running
 
 
-def test_with_all_of_it_mended_the_same_run_makes_the_cluster(site: Site, cluster: Cluster) -> None:
+def test_the_deployment_succeeds_after_the_fixes(site: Site, cluster: Cluster) -> None:
     """Breaks when a failed first deployment leaves something behind that has to be removed manually."""
     site.deploy()
     cluster.assert_whole()

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from cases import DOWNTIME, RESTORED, RUNNING, Case
 from conftest import Hosts
-from refusal import assert_named, assert_refused, assert_said, names, run
+from refusal import assert_line, assert_named, assert_refused, names, run
 
 from tests.support import fingerprint
 from tests.support.cluster import Cluster
@@ -25,19 +25,19 @@ def untouched(site: Site, hosts: Hosts, cluster: Cluster) -> Iterator[None]:
     # One test removes this member from the inventory. The cluster must be detected even if its leader isn't in the inventory.
     cluster.move_leader("meta3")
     view = cluster.assert_whole()
-    before = fingerprint.take(hosts, fingerprint.LIVING)
+    before = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     yield
-    assert not (differences := fingerprint.differences(before, fingerprint.take(hosts, fingerprint.LIVING))), "\n".join(differences)
+    assert not (differences := fingerprint.differences(before, fingerprint.take(hosts, fingerprint.CHANGING_PATHS))), "\n".join(differences)
     assert site.deploy().changed == 0
     assert cluster.assert_whole() == view
 
 
 @pytest.mark.parametrize("cases", RUNNING, ids=names)
-def test_what_a_living_cluster_can_not_become_is_refused(cases: Sequence[Case], site: Site) -> None:
+def test_impossible_changes_are_refused(cases: Sequence[Case], site: Site) -> None:
     """Breaks when site.yml succeeds with a change that HoraeMeta ignores, or that would leave out a node or a member."""
     ended = run(site, *cases)
     assert_refused(ended, cases, site)
-    # One execution takes the lock and reads the cluster, the other one releases the lock.
+    # One execution takes the lock and reads the cluster, the second releases the lock.
     assert Counter(ended.executions.values()) == Counter([2]) and {module for _host, module in ended.executions} == {"horaedb.cluster.operation"}
 
 
@@ -49,7 +49,7 @@ def test_groups_of_other_names_are_the_same_cluster(site: Site) -> None:
     assert {*groups["tsdb_meta"], *groups["tsdb_data"]} <= set(ended.recap)
 
 
-def test_a_planned_downtime_is_not_ended_by_the_way(site: Site, cluster: Cluster) -> None:
+def test_site_does_not_end_a_planned_downtime(site: Site, cluster: Cluster) -> None:
     """Breaks when site.yml starts a data node during its planned downtime."""
     etcd = "http://%s:2379/v3/kv/" % next(iter(cluster.members.values()))
     key = {"key": base64.b64encode(b"/ansible/horaedb.cluster/defaultCluster/downtimes").decode()}
@@ -62,7 +62,7 @@ def test_a_planned_downtime_is_not_ended_by_the_way(site: Site, cluster: Cluster
     assert_refused(ended, [DOWNTIME], site)
 
 
-def test_a_restore_that_was_cut_off_is_told(site: Site, hosts: Hosts) -> None:
+def test_an_interrupted_restore_is_reported(site: Site, hosts: Hosts) -> None:
     """Breaks when site.yml doesn't warn about an interrupted restore, after which new tables would get the rows of lost ones."""
     hosts["meta1"].check_output("touch /var/lib/horaemeta/restored")
     try:
@@ -77,5 +77,5 @@ def test_a_new_binary_that_can_not_be_used_leaves_the_old_one(site: Site, binari
     """Breaks when the old binary is replaced before the new one has been tested, or when other hosts are restarted."""
     ended = site.run(everywhere={"horaedb_binary": str(binaries / "badglibc" / "horaedb-server")})
     assert ended.rc != 0
-    assert_said(ended, ["GLIBC_2.35", "newer system"])
+    assert_line(ended, ["GLIBC_2.35", "newer system"])
     assert all(ended.recap[node]["failed"] == 1 for node in site.group("horaedb"))

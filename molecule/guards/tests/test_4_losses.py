@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cases import EMPTIED_MEMBER, RESTORED_ALIVE, SWAPPED_MEMBER
 from conftest import Hosts
-from refusal import assert_refused, assert_said
+from refusal import assert_line, assert_refused
 from testinfra.host import Host
 
 from tests.support.cluster import Cluster
@@ -17,13 +17,13 @@ def processes(hosts: Hosts, unit: str, names: object) -> dict[str, Process]:
     return {name: process(hosts[name], unit) for name in names}  # type: ignore[attr-defined]
 
 
-def test_a_disk_without_room_for_an_update_keeps_what_runs(site: Site, hosts: Hosts, cluster: Cluster, machines: Machines) -> None:
+def test_a_full_disk_stops_an_update_without_restarts(site: Site, hosts: Hosts, cluster: Cluster, machines: Machines) -> None:
     """Breaks when other hosts are restarted although one disk is full, or when the update can't simply be reverted."""
     before = processes(hosts, "horaedb", cluster.nodes)
     with machines.full_disk("db1", "/opt/horaedb"):
         ended = site.run(everywhere={"horaedb_settings": {"logger": {"level": "warn"}}})
     assert ended.rc != 0
-    assert_said(ended, ["/opt/horaedb", "MiB free"])
+    assert_line(ended, ["/opt/horaedb", "MiB free"])
     assert {host: counts["failed"] for host, counts in ended.recap.items() if host in before} == {"db1": 1, "db2": 0, "db3": 0}
     site.deploy()
     assert processes(hosts, "horaedb", cluster.nodes) == before
@@ -51,7 +51,7 @@ def test_a_member_is_started_on_nothing_but_its_own_data(site: Site, hosts: Host
     cluster.assert_whole()
 
 
-def test_a_cluster_that_lives_is_not_restored(site: Site) -> None:
+def test_a_running_cluster_is_not_restored(site: Site) -> None:
     """Breaks when a running cluster is restored, which would undo the changes since the snapshot."""
     assert_refused(site.run("--extra-vars", "horaemeta_restore_from=meta1", path="playbooks/restore.yml"), [RESTORED_ALIVE], site)
 
@@ -62,10 +62,10 @@ def test_a_part_of_a_cluster_is_not_removed(site: Site, hosts: Hosts, cluster: C
     for limit, left in (("db1", "db2, db3, meta1, meta2, meta3"), ("horaemeta", "db1, db2, db3")):
         refused = site.run("--limit", limit, path="playbooks/destroy.yml")
         assert refused.rc != 0
-        assert_said(refused, ["-e horaedb_cluster_destroy=defaultCluster"])
+        assert_line(refused, ["-e horaedb_cluster_destroy=defaultCluster"])
         refused = site.run("--limit", limit, "--extra-vars", "horaedb_cluster_destroy=defaultCluster", path="playbooks/destroy.yml")
         assert refused.rc != 0
-        assert_said(refused, [left, "would keep running"])
+        assert_line(refused, [left, "would keep running"])
     assert (processes(hosts, "horaedb", cluster.nodes), processes(hosts, "horaemeta", cluster.members)) == before
 
 

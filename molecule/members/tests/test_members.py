@@ -20,7 +20,7 @@ from tests.support.services import events, port_in_use
 from tests.support.traffic import Refused, get, post
 
 JOINING = {
-    "put aside": ("TASK [horaedb.cluster.horaemeta : Stop HoraeMeta and move its old data", "changed: [%s]"),
+    "old data moved": ("TASK [horaedb.cluster.horaemeta : Stop HoraeMeta and move its old data", "changed: [%s]"),
     "a learner that isn't started": ("Add the member as a learner", "changed: [%s]"),
     "a learner without a vote": ("Add the member as a learner", "Apply HoraeMeta's desired state", "changed: [%s]"),
     "with its vote": ("Promote the learner", "changed: [%s]"),
@@ -65,8 +65,8 @@ class Margin(threading.Thread):
 def _listed(address: str) -> list[Sequence[str]] | None:
     """Return the client URLs of each voting member, according to the member at this address."""
     try:
-        said = post("http://%s:2379/v3/cluster/member/list" % address, {}, timeout=1)
-        return [one.get("clientURLs", []) for one in said["members"] if not one.get("isLearner")]  # type: ignore[index]
+        answer = post("http://%s:2379/v3/cluster/member/list" % address, {}, timeout=1)
+        return [one.get("clientURLs", []) for one in answer["members"] if not one.get("isLearner")]  # type: ignore[index]
     except (Refused, KeyError):
         return None
 
@@ -89,7 +89,7 @@ def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, l
     view, began, refused = cluster.assert_whole(), time.monotonic(), []
 
     def another() -> None:
-        refused.append(operator.refused("replace_member", extra={"horaemeta_replace": "meta1"}, says=("replace_member.yml", "by")))
+        refused.append(operator.refused("replace_member", extra={"horaemeta_replace": "meta1"}, expect=("replace_member.yml", "by")))
 
     with load.phase("`replace_member.yml`, the disk of %s was lost" % member), Margin(cluster).kept():
         wipe(machines, member)
@@ -123,7 +123,7 @@ def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, 
     operator.done("move", **elsewhere)
     operator.done("move", groups={"horaemeta": ["meta1"]})
     with load.phase("`replace_member.yml`, one member to three, killed after each step"):
-        for host, moments in (("meta2", ("put aside", "a learner without a vote")), ("meta3", ("a learner that isn't started", "with its vote"))):
+        for host, moments in (("meta2", ("old data moved", "a learner without a vote")), ("meta3", ("a learner that isn't started", "with its vote"))):
             stay = ["meta1", "meta2"][: 1 if host == "meta2" else 2]
             join: dict[str, Any] = {"extra": {"horaemeta_replace": host}, "groups": {"horaemeta": [*stay, host]}}
             operator.killed("replace_member", at={moment: [word.replace("%s", host) for word in JOINING[moment]] for moment in moments}, **join)
@@ -131,12 +131,12 @@ def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, 
             if host == "meta2":
                 # With two members, stopping one ends the quorum, and the lock can't be renewed. An interrupted run leaves the member stopped; after a
                 # failed command it is restarted.
-                down: dict[str, Any] = {"extra": {"horaedb_downtime_command": "test -e /srv/mended"}, "groups": join["groups"]}
+                down: dict[str, Any] = {"extra": {"horaedb_downtime_command": "test -e /srv/fixed"}, "groups": join["groups"]}
                 operator.killed("downtime", "--limit", "meta2", at={"at work": ("Run the operator's command",)}, **down)
                 assert not machines.runs("meta2", "horaemeta")
-                operator.refused("downtime", says=("meta", "non-zero return code"), **down)
+                operator.refused("downtime", expect=("meta", "non-zero return code"), **down)
                 assert machines.runs("meta1", "horaemeta") and machines.runs("meta2", "horaemeta")
-                machines.on("meta2").check_output("touch /srv/mended")
+                machines.on("meta2").check_output("touch /srv/fixed")
                 operator.done("downtime", "--limit", "meta2", **down)
     assert cluster.assert_whole() == view
     # The member has joined already, as after a run that was killed at the end. It must not be replaced again.
@@ -150,13 +150,13 @@ def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster
     moved = replace(cluster, members={**cluster.members, "meta3": spare})
     there: dict[str, Any] = {"hosts": {"meta3": {"ansible_host": spare}}}
     wider: dict[str, Any] = {"extra": {"horaemeta_replace": "spare"}, "groups": {"horaemeta": [*cluster.members, "spare"]}}
-    operator.refused("replace_member", "--limit", "!meta3", extra={"horaemeta_replace": "meta3"}, says=("horaemeta_replace=HOST", "meta1,meta2"))
+    operator.refused("replace_member", "--limit", "!meta3", extra={"horaemeta_replace": "meta3"}, expect=("horaemeta_replace=HOST", "meta1,meta2"))
     with machines.without_power("meta3"):
         # If one of four members is dead, none of the others may be missing.
-        operator.refused("replace_member", "--limit", "!meta3", says=("meta3 is down", "remove_member"), **wider)
+        operator.refused("replace_member", "--limit", "!meta3", expect=("meta3 is down", "remove_member"), **wider)
         with load.phase("`replace_member.yml`, another host in the place of a dead one"):
             with port_in_use(machines.on("spare"), 2380):
-                operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, says=("port 2380 is held by",), **there)
+                operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, expect=("port 2380 is held by",), **there)
             operator.done("replace_member", extra={"horaemeta_replace": "meta3"}, **there)
         assert moved.assert_whole() == view
         assert operator.done("site", **there).changed == 0

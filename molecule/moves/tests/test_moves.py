@@ -61,13 +61,13 @@ def test_everything_moves_and_comes_back(operator: Operator, cluster: Cluster, l
     with load.phase("`move.yml`, killed once on each host"):
         killer = Sequences(KILLED)
         while killer.left:
-            assert operator.run("move", hosts=there, watch=killer.watch()).rc == -signal.SIGKILL, "nobody killed it at %s" % list(killer.left)
+            assert operator.run("move", hosts=there, watch=killer.watch()).rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
         operator.done("move", hosts=there)
     assert moved.assert_whole() == view
     assert operator.done("site", hosts=there).changed == 0
     for host, daemon in (("meta1", "horaemeta"), ("db1", "horaedb")):
         assert machines.on(host).file("%s/%s" % (DISK, daemon)).uid == NUMBER
-        # The playbook asks the operator to do this.
+        # The playbook leaves this step to the operator.
         machines.on(host).check_output("rm -r /var/lib/%s", daemon)
     with load.phase("`move.yml`"):
         operator.done("move")

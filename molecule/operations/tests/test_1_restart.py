@@ -94,7 +94,7 @@ def test_a_hook_that_fails_stops_before_its_host(
     drain.write_text("- ansible.builtin.fail: {msg: still in use}\n")
     page.write_text("- ansible.builtin.copy: {content: '{{ horaedb_cluster_failure }}', dest: /run/paged, mode: '0600'}\n")
     hooks = {"horaedb_cluster_hooks": {"before_host": str(drain), "failure": str(page)}}
-    operator.refused("restart", "--limit", "db1,db2", extra=hooks, says=("still in use",))
+    operator.refused("restart", "--limit", "db1,db2", extra=hooks, expect=("still in use",))
     assert running() == before
     assert "still in use" in machines.on("db1").file("/run/paged").content_string
     cluster.assert_whole()
@@ -105,9 +105,9 @@ def test_neither_a_restart_nor_a_downtime_applies_anything(
 ) -> None:
     """Breaks when a restart or a downtime applies a configuration that was changed but not deployed."""
     view, before = cluster.assert_whole(), running()
-    operator.refused("restart", says=("differs from the inventory", "stage generation"), **CHANGE)
+    operator.refused("restart", expect=("differs from the inventory", "stage generation"), **CHANGE)
     begin = {"horaedb_downtime": "begin"}
-    operator.refused("downtime", "--limit", "db1", extra=begin, says=("db1", "differs from the inventory", "generation"), **CHANGE)
+    operator.refused("downtime", "--limit", "db1", extra=begin, expect=("db1", "differs from the inventory", "generation"), **CHANGE)
     assert replaced(before, running()) == set() and keys.downtimes() == {}
     assert cluster.assert_whole() == view
     # After the refusal, nothing of the change is left on the hosts.
@@ -115,18 +115,18 @@ def test_neither_a_restart_nor_a_downtime_applies_anything(
 
 
 @pytest.mark.parametrize(
-    ("host", "unit", "play", "says"),
+    ("host", "unit", "play", "expect"),
     [("meta3", "horaemeta", "Restart the members", "get meta3 healthy first"), ("db3", "horaedb", "Restart the data nodes", "data node db3")],
 )
 def test_nothing_is_restarted_while_something_is_missing(
-    operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, running: Callable[[], Processes], host: str, unit: str, play: str, says: str
+    operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, running: Callable[[], Processes], host: str, unit: str, play: str, expect: str
 ) -> None:
     """Breaks when a restart doesn't check the rest of the cluster first, and costs the quorum or stops a second node."""
     view, before = cluster.assert_whole(), running()
     with contextlib.ExitStack() as meanwhile:
         # A daemon that is down earlier is refused for another reason.
         stop = once("PLAY [" + play, do=lambda: meanwhile.enter_context(machines.stopped(unit, host)))
-        operator.refused("restart", "--limit", unit, extra={"operation_timeout": 25}, watch=stop, says=(says,))
+        operator.refused("restart", "--limit", unit, extra={"operation_timeout": 25}, watch=stop, expect=(expect,))
         until(lambda: keys.differs(view), 15)
     assert replaced(before, running()) == {(host, unit)} - ({(host, "horaemeta")} if hangs.CHANCE else set())
     assert cluster.assert_whole(30) == view

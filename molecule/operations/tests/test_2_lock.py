@@ -27,10 +27,10 @@ def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operato
     """Breaks when other controllers ignore the lock, when it can't be broken, or when it can be broken with the ID of another lock."""
     before = running()
     keys.put_lock(FOREIGN, 300)
-    says = ("mallory", "elsewhere.example.com", "upgrade.yml", "2026-11-24T03:00:00Z", "horaedb_cluster_break_lock=0123456789ab")
-    operator.refused("restart", says=says)
-    operator.refused("site", says=says)
-    operator.refused("repair", says=says, extra={"horaedb_cluster_break_lock": "ba9876543210"})
+    expect = ("mallory", "elsewhere.example.com", "upgrade.yml", "2026-11-24T03:00:00Z", "horaedb_cluster_break_lock=0123456789ab")
+    operator.refused("restart", expect=expect)
+    operator.refused("site", expect=expect)
+    operator.refused("repair", expect=expect, extra={"horaedb_cluster_break_lock": "ba9876543210"})
     assert running() == before
     assert keys.lock() == FOREIGN
     operator.done("repair", extra={"horaedb_cluster_break_lock": FOREIGN["id"]})
@@ -46,7 +46,7 @@ def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operato
         ("a closed terminal", "TASK [horaedb.cluster.horaedb : Apply HoraeDB's desired state"),
     ],
 )
-def test_however_a_run_ends_the_next_one_goes_on(
+def test_no_ended_run_blocks_the_next_run(
     operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, ended_by: str, at: str
 ) -> None:
     """Breaks when a lock remains after its run, or when the journal shows the run as still active: fail.yml can't run in these cases.
@@ -67,8 +67,8 @@ def test_however_a_run_ends_the_next_one_goes_on(
 
     def interfere() -> None:
         lock = keys.lock()
-        says = (getpass.getuser(), socket.gethostname(), "restart", lock["since"], lock["id"])
-        second.append(operator.refused("downtime", "--limit", "db3", extra={"horaedb_downtime": "begin"}, says=says))
+        expect = (getpass.getuser(), socket.gethostname(), "restart", lock["since"], lock["id"])
+        second.append(operator.refused("downtime", "--limit", "db3", extra={"horaedb_downtime": "begin"}, expect=expect))
 
     restart, reached = ("restart", "--limit", "db1"), once(at, do=end)
 
@@ -102,22 +102,22 @@ def test_check_mode_takes_no_lock_and_leaves_no_entry(operator: Operator, keys: 
     assert running() == before
 
 
-def test_status_tells_what_was_done_by_whom_and_how_it_ended(operator: Operator, cluster: Cluster, keys: Keys) -> None:
+def test_status_shows_the_journal(operator: Operator, cluster: Cluster, keys: Keys) -> None:
     """Breaks when status.yml doesn't show the journal, or reports a failed run as successful."""
-    said = operator.done("status").output
-    assert "journal:" in said
+    output = operator.done("status").output
+    assert "journal:" in output
     for entry in keys.journal()[-3:]:
         operation = entry["operation"]
-        line = next(line for line in said.splitlines() if operation["since"] in line and operation["what"] in line)
+        line = next(line for line in output.splitlines() if operation["since"] in line and operation["what"] in line)
         assert operation["who"] in line and operation["controller"] in line
         assert {"ok": " ok", "failed": "FAILED"}.get(entry["result"], entry["result"]) in line
-    assert "mallory" not in said
+    assert "mallory" not in output
     made = operator.done("status", extra={"horaedb_cluster_status_format": "json"}).output
     document = json.loads(made[made.index("{\n") : made.rindex("}\n", 0, made.index("PLAY RECAP")) + 1])
     assert {node["host"] for node in document["nodes"] if node["service"]["active"] and node["disk"]["free_bytes"]} == set(cluster.nodes)
 
 
-def test_a_host_that_is_dead_is_told_of_and_can_be_left_out(operator: Operator, cluster: Cluster, machines: Machines) -> None:
+def test_a_dead_host_is_reported_and_can_be_excluded(operator: Operator, cluster: Cluster, machines: Machines) -> None:
     """Breaks when status.yml shows nothing because the host through which it reads the cluster is dead.
     Also breaks when no other playbook works until that host is replaced.
     """
@@ -125,8 +125,8 @@ def test_a_host_that_is_dead_is_told_of_and_can_be_left_out(operator: Operator, 
         run = operator.run("status")
         operator.done("site", "--limit", "!meta1")
     assert run.rc != 0 and run.recap["meta1"]["unreachable"] == 1, run.output
-    said = [line.split() for line in run.output.splitlines()]
-    assert any(words[:2] == ["member", "meta1"] and "healthy" not in words for words in said), run.output
+    rows = [line.split() for line in run.output.splitlines()]
+    assert any(words[:2] == ["member", "meta1"] and "healthy" not in words for words in rows), run.output
     for host in cluster.nodes:
-        assert any(words[:2] == ["node", host] and "healthy" in words for words in said), run.output
+        assert any(words[:2] == ["node", host] and "healthy" in words for words in rows), run.output
     until(cluster.problem, 60)

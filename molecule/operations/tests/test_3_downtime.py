@@ -36,8 +36,8 @@ def test_a_node_is_away_for_longer_than_horaemeta_waits(
         assert not machines.on("db1").service("horaedb").is_enabled, "a boot would start it, on whatever disk is there by then"
         assert set(keys.downtimes()) == {"db1"}
         # These commands must be refused. Their duration counts as part of the node's downtime.
-        operator.refused("downtime", "--limit", "db2", extra=BEGIN, says=("db1", "downtime"))
-        operator.refused("restart", "--limit", "db3", says=("db1", "downtime"))
+        operator.refused("downtime", "--limit", "db2", extra=BEGIN, expect=("db1", "downtime"))
+        operator.refused("restart", "--limit", "db3", expect=("db1", "downtime"))
         operator.done("downtime", "--limit", "db1", extra=BEGIN)
         # Check mode reports the steps, but neither executes them nor waits for their results.
         assert operator.done("downtime", "--limit", "db1", "--check", extra=END).seconds < 30
@@ -117,11 +117,11 @@ def no_shards(cluster: Cluster, host: str) -> str | None:
         return str(refused)
 
 
-def test_what_names_no_data_node_is_no_downtime(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
+def test_wrong_downtime_options_are_refused(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
     """Breaks when a run without a data node succeeds, so that the operator assumes that the member can be stopped."""
     before = running()
-    operator.refused("downtime", "--limit", "meta1", extra=BEGIN, says=("horaedb_downtime=begin or end",))
-    operator.refused("downtime", "--limit", "db1", extra={"horaedb_downtime_reboot": True, "horaedb_downtime_timeout": "10m"}, says=("number of seconds",))
+    operator.refused("downtime", "--limit", "meta1", extra=BEGIN, expect=("horaedb_downtime=begin or end",))
+    operator.refused("downtime", "--limit", "db1", extra={"horaedb_downtime_reboot": True, "horaedb_downtime_timeout": "10m"}, expect=("number of seconds",))
     assert keys.lock() is None and running() == before
 
 

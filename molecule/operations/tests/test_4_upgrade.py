@@ -89,12 +89,12 @@ def test_another_version_reaches_every_host(
     assert all(second.number in entry["after"][host]["horaedb"]["version"] for host in cluster.nodes), entry
 
 
-def test_an_older_version_is_refused_unless_it_is_meant(
+def test_a_downgrade_needs_consent(
     operator: Operator, running: Callable[[], Processes], given: Release, second: Release
 ) -> None:
     """Breaks when a wrong path in the inventory downgrades the cluster."""
     before = running()
-    operator.refused("upgrade", says=(given.number, second.number, "horaedb_cluster_allow_downgrade"), **given.variables)
+    operator.refused("upgrade", expect=(given.number, second.number, "horaedb_cluster_allow_downgrade"), **given.variables)
     assert running() == before
 
 
@@ -114,7 +114,7 @@ def test_a_binary_that_crashes_is_taken_back_and_goes_no_further(
     with load.phase("`upgrade.yml` to a data node that crashes, put back"):
         operator.refused(
             "upgrade",
-            says=("simulated crash of this build",),
+            expect=("simulated crash of this build",),
             extra=PATIENCE,
             horaemeta_binary=third.variables["horaemeta_binary"],
             horaedb_binary=crashes,

@@ -71,6 +71,6 @@ def test_all_forgotten_shards_are_put_back(
     with load.phase("`repair.yml`, all eight shards"):
         with machines.stopped("horaedb", *cluster.nodes):
             until(lambda: forgotten(cluster, set(view)), 25)
-        operator.refused("restart", says=("forgotten",), extra={"horaedb_repair": False})
+        operator.refused("restart", expect=("forgotten",), extra={"horaedb_repair": False})
         operator.done("repair")
     assert cluster.assert_whole() == view

@@ -21,8 +21,8 @@ VARIABLES = {
 }
 # Variables in the inventory, and variables passed with -e.
 INPUTS = {
-    "0.4.0": ({"horae_registry_username": "somebody", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
-    "0.5.0": ({"horaedb_cluster_registry_username": "somebody"}, {"horaedb_cluster_unchecked_downloads": True}),
+    "0.4.0": ({"horae_registry_username": "tester", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
+    "0.5.0": ({"horaedb_cluster_registry_username": "tester"}, {"horaedb_cluster_unchecked_downloads": True}),
 }
 PLAYBOOKS = ("site.yml", "playbooks/restart.yml", "playbooks/backup.yml")
 

@@ -18,7 +18,7 @@ from tests.support.playbook import ROOT
 
 PLAYBOOKS = {
     "check.yml": """
-- name: What would a cluster with one of the stores be
+- name: Check a cluster with one of the stores
   hosts: localhost
   connection: local
   gather_facts: false

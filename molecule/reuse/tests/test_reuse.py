@@ -26,7 +26,7 @@ def theirs(repository: Any) -> Cluster:
 
 
 def test_the_archive_holds_what_operators_use_and_nothing_else(repository: Any) -> None:
-    """Breaks when build_ignore in galaxy.yml lacks a folder for developers, or excludes one that operators need."""
+    """Breaks when build_ignore in galaxy.yml lacks a folder for developers, or excludes a folder that operators need."""
     with tarfile.open(repository.archive) as archive:
         members = archive.getmembers()
     tops = {member.name.split("/")[0] for member in members}
@@ -84,7 +84,7 @@ def test_a_role_alone_refuses_a_wrong_node_count(repository: Any, role: str) -> 
     assert "count.static" in run.output and "horaemeta_default_cluster_node_count to 2" in run.output, run.output
 
 
-def test_what_was_refused_has_touched_nothing(on: Callable[[str], Any], fresh: fingerprint.Fingerprint) -> None:
+def test_refused_runs_have_changed_nothing(on: Callable[[str], Any], fresh: fingerprint.Fingerprint) -> None:
     """Breaks when a role changes a host before its check."""
     assert fingerprint.differences(fresh, fingerprint.take({host: on(host) for host in DAEMONS})) == []
 

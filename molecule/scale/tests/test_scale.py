@@ -46,7 +46,7 @@ def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storag
         killer = Sequences(LEAVING)
         while killer.left:
             dead = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml", watch=killer.watch())
-            assert dead.rc == -signal.SIGKILL, "nobody killed it at %s" % list(killer.left)
+            assert dead.rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
         left = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml")
         assert left.rc == 0, left.output
         # At the end of the run, the other nodes must have its shards.
@@ -57,7 +57,7 @@ def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storag
     assert again.rc == 0, again.output
 
 
-def test_who_gave_a_shard_away_is_restarted_before_it_comes_back(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
+def test_a_former_owner_is_restarted_before_its_shard_returns(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
     """Breaks when a shard may return to the process that gave it away, or when a data node is restarted for this more than once."""
     # This changes nothing after the previous test.
     deployed = operator.run()

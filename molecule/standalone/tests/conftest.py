@@ -13,7 +13,7 @@ import pytest
 from tests.support import fingerprint
 
 OPERATOR = {
-    "ansible_user": "ops-asked",
+    "ansible_user": "ops-password",
     "ansible_become": True,
     "ansible_become_password": "lab-password",
 }

@@ -59,7 +59,7 @@ def test_a_user_with_sudo_deploys_within_the_budget(apart: Path, pair: Cluster) 
     pair.assert_whole()
 
 
-def test_the_same_again_changes_nothing(apart: Path) -> None:
+def test_a_second_run_changes_nothing(apart: Path) -> None:
     """Breaks when a second run changes something, or runs a module although a shell command has found no change."""
     run = playbook.run("site.yml", apart)
     assert (run.rc, run.changed) == (0, 0), run.output

@@ -29,16 +29,16 @@ def test_no_proxy_stands_between_one_node_and_one_member(on: Callable[[str], Any
     assert not on("one").file("/opt/horaedb-meta-proxy").exists
 
 
-def test_what_runs_there_can_be_read_as_if_it_had_been_installed_by_hand(inventory: Path, on: Callable[[str], Any]) -> None:
+def test_adopt_reads_the_running_daemons(inventory: Path, on: Callable[[str], Any]) -> None:
     """Breaks when adopt.yml doesn't find a daemon's configuration file, reports wrong values, or changes a host."""
     hosts = {"one": on("one")}
-    before = fingerprint.take(hosts, fingerprint.LIVING)
+    before = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     run = playbook.run("playbooks/adopt.yml", inventory, "--limit", "one")
     assert (run.rc, run.changed) == (0, 0), run.output
     for words in ("horaemeta_default_cluster_node_count: 1", "horaedb_settings", "This collection installed it"):
         assert words in run.output, words
     assert "HORAE_TEST_PASSWORD" in run.output and "canary-in-the-environment" not in run.output
-    assert fingerprint.differences(before, fingerprint.take(hosts, fingerprint.LIVING)) == []
+    assert fingerprint.differences(before, fingerprint.take(hosts, fingerprint.CHANGING_PATHS)) == []
 
 
 def test_both_daemons_are_rolled_on_one_host(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
@@ -79,10 +79,10 @@ def test_the_only_host_is_rebooted(inventory: Path, cluster: Cluster) -> None:
     rows.assert_kept()
 
 
-def test_the_only_member_hangs_and_its_keeper_has_it_restarted(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
+def test_the_keeper_restarts_a_hung_single_member(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
     """Breaks when a hung leader without a successor isn't restarted, or when its data node is forgotten meanwhile."""
     if daemons_of(cluster) == "real":
-        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs when it is asked to")
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
     machines, rows, hangs = Machines(inventory), Rows(cluster, "hung"), Hangs(cluster, Keys(cluster), on)
     rows.write()
     view = cluster.assert_whole()

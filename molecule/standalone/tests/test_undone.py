@@ -15,10 +15,10 @@ ACCOUNTS = re.compile(r"/etc/(passwd|shadow|group|gshadow|subuid|subgid|\.pwd\.l
 
 def test_a_cluster_is_removed_without_a_trace(apart: Path, hosts: dict[str, Any], fresh: fingerprint.Fingerprint) -> None:
     """Breaks when a cluster is removed without consent, or when something is left on a host."""
-    deployed = fingerprint.take(hosts, fingerprint.LIVING)
+    deployed = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     refused = playbook.run("playbooks/destroy.yml", apart, variables={"horaedb_cluster_destroy": "another"})
     assert refused.rc != 0 and "-e horaedb_cluster_destroy=defaultCluster" in refused.output, refused.output
-    assert fingerprint.differences(deployed, fingerprint.take(hosts, fingerprint.LIVING)) == []
+    assert fingerprint.differences(deployed, fingerprint.take(hosts, fingerprint.CHANGING_PATHS)) == []
     hosts["data"].check_output("echo certificate >/etc/horaedb/tls.pem")
     run = playbook.run("playbooks/destroy.yml", apart, variables={"horaedb_cluster_destroy": "defaultCluster", "horaedb_cluster_destroy_data": True})
     assert run.rc == 0, run.output
@@ -32,7 +32,7 @@ def test_a_cluster_is_removed_without_a_trace(apart: Path, hosts: dict[str, Any]
 
 
 def test_a_first_deployment_that_fails_on_a_data_node_leaves_no_lock(apart: Path, hosts: dict[str, Any]) -> None:
-    """Breaks when the lock of a failed first deployment is removed from the wrong host and stays on the other one."""
+    """Breaks when the lock of a failed first deployment is removed from the wrong host and stays on the host that holds it."""
     with port_in_use(hosts["data"], 5440) as pid:
         run = playbook.run("site.yml", apart)
     assert run.rc != 0 and "pid %d" % pid in run.output, run.output

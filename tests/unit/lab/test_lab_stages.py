@@ -113,7 +113,7 @@ def test_what_measures_runs_alone_but_for_one_that_gets_what_it_leaves(bench: py
 def test_a_slow_machine_leaves_out_what_could_not_end_in_time_and_says_so(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     """Breaks when a slow machine is red for being slow, when it is green without the tests that always run, or when one that is named is left out."""
     bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
-    chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, spared=50), Stage("long", passes, 30, beside=True, spared=120)]
+    chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, min_seconds_left=50), Stage("long", passes, 30, beside=True, min_seconds_left=120)]
     bench.setattr(stages, "every_stage", lambda: chosen)
     assert testing.run([], False) == 0
     shown = capsys.readouterr().out.splitlines()
@@ -223,10 +223,10 @@ def test_a_lost_terminal_ends_everything_unless_it_is_ignored(monkeypatch: pytes
     handlers: dict[int, object] = {signal.SIGHUP: before}
     monkeypatch.setattr("signal.getsignal", handlers.get)
     monkeypatch.setattr("signal.signal", handlers.__setitem__)
-    testing._listen()
-    assert handlers == {signal.SIGTERM: testing._be_ended, signal.SIGHUP: testing._be_ended if heard else before}
+    testing._handle_signals()
+    assert handlers == {signal.SIGTERM: testing._interrupt, signal.SIGHUP: testing._interrupt if heard else before}
     with pytest.raises(KeyboardInterrupt):
-        testing._be_ended(signal.SIGHUP, None)
+        testing._interrupt(signal.SIGHUP, None)
     assert handlers[signal.SIGHUP] == signal.SIG_IGN
 
 
@@ -277,7 +277,7 @@ def test_only_the_family_is_ended() -> None:
 
 
 def test_stages_are_chosen_by_name() -> None:
-    known = [Stage(name, runs_nothing, 9, asked=name == "asked") for name in ("lint", "unit", "asked", "molecule:default", "molecule:guards")]
+    known = [Stage(name, runs_nothing, 9, on_request=name == "asked") for name in ("lint", "unit", "asked", "molecule:default", "molecule:guards")]
     names = ((), ("asked",), ("unit", "lint"), ("molecule",), ("molecule:guards",))
     chosen = {wanted: [stage.name for stage in stages.select(known, wanted)] for wanted in names}
     assert chosen == {
@@ -355,7 +355,7 @@ def test_what_others_keep_in_the_engine_is_not_deleted_with_it(
     """Breaks when `make clean` deletes a stopped container, an image or a volume that isn't the lab's, or lets its engine run for one on the disk."""
     monkeypatch.setattr(dockerd, "IN_MEMORY", tmp_path if in_memory else tmp_path / "none")
     monkeypatch.setattr(engine, "docker", lambda *words: next((names for asked, names in has.items() if " ".join(words).startswith(asked)), ""))
-    assert dockerd._of_others() == others
+    assert dockerd._foreign_objects() == others
 
 
 @pytest.mark.parametrize(
