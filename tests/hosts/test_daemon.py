@@ -321,13 +321,13 @@ def test_a_binary_from_a_url(tiny: Daemon) -> None:
 
 def test_a_sudo_user(tiny: Daemon) -> None:
     before = untouched(tiny.host)
-    asked = {"ansible_user": "ops-asked", "ansible_become": True}
+    asked = {"ansible_user": "ops-password", "ansible_become": True}
     assert "password" in tiny.fail(variables=dict(asked, ansible_become_password="wrong")).lower()
     assert untouched(tiny.host) == before
-    assert "set become to true" in tiny.fail(variables={"ansible_user": "ops-asked"})
+    assert "set become to true" in tiny.fail(variables={"ansible_user": "ops-password"})
     result = tiny.run(variables=dict(asked, ansible_become_password="lab-password"))
     assert result["started"] and tiny.executions == 1
-    assert tiny.host.shell("ls -A ~ops-asked/.ansible/tmp") == "", "what was sent is removed again"
+    assert tiny.host.shell("ls -A ~ops-password/.ansible/tmp") == "", "what was sent is removed again"
 
 
 def test_a_program_of_a_distribution(tiny: Daemon) -> None:

@@ -30,11 +30,11 @@ def _request(url: str, body: object, timeout: float) -> tuple[int, bytes]:
     with socket.create_connection((parts.hostname, parts.port), timeout) as connection:
         connection.sendall(head.encode() + content)
         with connection.makefile("rb") as stream:
-            answered, _, said = stream.read().partition(b"\r\n\r\n")
+            answered, _, response_body = stream.read().partition(b"\r\n\r\n")
     words = answered.split(None, 2)
     if len(words) < 2:
         raise ConnectionResetError("the connection was closed without an answer")
-    return int(words[1]), said
+    return int(words[1]), response_body
 
 
 def sql(node: str, statement: str, timeout: float = 3.0) -> dict[str, object]:

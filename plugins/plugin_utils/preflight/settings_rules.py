@@ -84,7 +84,7 @@ def _of_host(daemon: str, topology: Topology, host: str, values: Vars, doubtful:
     environment = values.get("%s_environment" % daemon) or {}
     features = [name for name, feature in judge.features.items() if boolean(values.get(feature["variable"]) or False, strict=False)]
     inputs = settings_of(daemon, values)
-    if not all(isinstance(given, Mapping) for given in (*inputs, environment)):
+    if not all(isinstance(mapping, Mapping) for mapping in (*inputs, environment)):
         # The model's own rules report this.
         return
     tree = (horaedb_config if daemon == "horaedb" else horaemeta_config)(topology, host, *inputs)

@@ -292,7 +292,7 @@ def test_a_first_command_that_fails_is_told_in_its_own_words(play: Play, tmp_pat
     exe.chmod(0o755)
     task = {"horaedb.cluster.host_check": {}}
     done = play(PAIR, [{"hosts": "m1", "tasks": [task]}], ansible_become=True, ansible_become_exe=str(exe), ansible_become_user="nobody")
-    done.refused("1 finding", words)
+    done.refused("1 finding", *words)
 
 
 def test_output_at_login_does_not_reach_the_state_of_the_host(play: Play, tmp_path: pathlib.Path) -> None:

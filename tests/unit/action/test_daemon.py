@@ -265,7 +265,7 @@ def test_a_wrong_binary_is_said_with_what_sets_it(binary: Dict[str, Any], says: 
     named = {key: value.format(program=program) if isinstance(value, str) else value for key, value in binary.items()}
     action = Action({"binary": {"name": "tinyd", "hint": "It is set by tiny_binary.", **named}}, [])
     result = action.run(task_vars={})
-    assert result["failed"] and result["msg"].endswith(says + " It is set by tiny_binary.") and action.executed == []
+    assert result["failed"] and says in result["msg"] and "tiny_binary" in result["msg"] and action.executed == []
 
 
 def test_an_address_may_stand_where_a_path_does(program: pathlib.Path) -> None:

@@ -67,7 +67,7 @@ def test_what_is_planted_on_a_host_is_found(place: str, said: str, finding: str)
 def test_a_search_that_did_not_run_is_no_pass() -> None:
     host = Told({})
     host.run = lambda _command: SimpleNamespace(stdout="")  # type: ignore[method-assign]
-    with pytest.raises(AssertionError, match="couldn't search"):
+    with pytest.raises(AssertionError, match="search failed"):
         canary.leaks_on(host)
 
 

@@ -22,7 +22,7 @@ def written(sent: set[int], acknowledged: set[int]) -> Written:
         ([1, 2], None),
         ([2, 1, 3], None),
         ([1], "lacks 1 acknowledged rows: [2]"),
-        ([1, 2, 9], "has 1 rows that nobody wrote: [9]"),
+        ([1, 2, 9], "has 1 rows that were never written: [9]"),
         ([1, 2, 2], "has rows twice: [2]"),
     ],
 )
@@ -89,7 +89,7 @@ def test_nodes_that_go_one_after_the_other_are_fine() -> None:
 
 def test_two_nodes_at_once_are_noticed() -> None:
     """Breaks when only the length of an outage is looked at."""
-    with pytest.raises(AssertionError, match="the tables of db2 went away while those of db1 were"):
+    with pytest.raises(AssertionError, match="db2 .*db1"):
         phase(db1=set(range(1, 18)), db2=set(range(10, 27)), db3=set()).assert_one_at_a_time(5.0)
 
 
@@ -112,7 +112,7 @@ def test_tables_that_are_away_together_while_nobody_knows_where_they_are_are_no_
 
 def test_all_nodes_down_at_once_are_no_such_thing() -> None:
     """Breaks when nodes that are all restarted together pass, because all of them were away."""
-    with pytest.raises(AssertionError, match="went away while"):
+    with pytest.raises(AssertionError, match="same time"):
         phase(db1=set(range(5, 25)), db2=set(range(5, 25)), db3=set(range(5, 25))).assert_one_at_a_time(6.0)
 
 

@@ -125,7 +125,7 @@ REFUSED = [
         "a copy of what data nodes write to",
         looked(living(), RUNS, owner=OURS, holds=True, store=STORE + "2"),
         ["store.copied"],
-        [PLACE + "2 is a copy of %s," % PLACE, "run stop.yml", "run site.yml"],
+        [PLACE + "2 is a copy of %s," % PLACE, "horaedb.cluster.stop", "horaedb.cluster.site"],
     ),
     Case("the same for a data node that is new", looked(living(), owner=OURS, holds=True, topics=TOPICS, store=STORE + "2"), ["store.copied"]),
     Case("and when that has begun to write to it", looked(living(), RUNS, owner=dict(OURS, place=PLACE + "2"), holds=True, store=STORE + "2"), ["store.copied"]),
