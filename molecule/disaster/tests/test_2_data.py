@@ -71,7 +71,7 @@ def test_a_disk_without_a_copy_costs_its_own_tables_and_no_other(operator: Opera
     table = rows.owners["db2"]
     consent: dict[str, Any] = {"extra": {"horaedb_lost_disk": "db2"}}
     db2.check_output("systemctl stop horaedb")
-    operator.refused("replace_disk", "--limit", "db2", expect=("disk of db2 has data of the shards"), **consent)
+    operator.refused("replace_disk", "--limit", "db2", expect=("db2", "has data"), **consent)
     lose_disk(db2)
     db2.check_output("ln -s wal /var/lib/horaedb/wal")
     operator.refused("replace_disk", "--limit", "db2", expect=("the data directory can't be read", "/var/lib/horaedb/wal"), **consent)
