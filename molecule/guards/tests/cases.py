@@ -109,8 +109,9 @@ RUNNING = [
     (
         Case("live.node-count", ["3", "4", COUNT], {COUNT: 4}),
         Case("live.nodes-added", ["{spare}:8831", "{db1}:8831, {db2}:8831, {db3}:8831"], groups=WITH_SPARE),
-        Case("live.member-removed", ["meta3", "http://{meta3}:2380"], groups={"horaemeta": ["meta1", "meta2"]}),
     ),
+    # A separate run: without the leader in the inventory, preflight can't read the cluster's data nodes.
+    (Case("live.member-removed", ["meta3", "http://{meta3}:2380"], groups={"horaemeta": ["meta1", "meta2"]}),),
 ]
 
 # Each of these needs its own test, which first changes the hosts.
