@@ -30,7 +30,7 @@ options:
       - name: HORAEDB_PROGRESS_EVERY
   missing:
     description:
-      - Seconds after which the cluster is checked because a task is still running. The callback then prints the problems that C(status.yml) finds.
+      - Seconds after which the cluster is checked because a task is still running. The callback then prints the problems that C(horaedb.cluster.status) finds.
         The check is repeated at this interval.
       - V(0) disables it.
     type: float
@@ -41,7 +41,7 @@ options:
     env:
       - name: HORAEDB_PROGRESS_MISSING
   support:
-    description: Whether to run support.yml if a host failed or was unreachable.
+    description: Whether to run C(horaedb.cluster.support) if a host failed or was unreachable.
     type: bool
     default: false
     ini:
@@ -96,7 +96,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, _playbook: Any) -> None:
         if self.get_option("every") > 0:
-            threading.Thread(target=self._tell, args=(self.get_option("every"),), daemon=True).start()
+            threading.Thread(target=self._report_progress, args=(self.get_option("every"),), daemon=True).start()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         self._going_on[host.get_name(), task._uuid] = (time.monotonic(), task.get_name())
@@ -109,7 +109,7 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: Any, **_options: Any) -> None:
         self._ended(result)
 
-    def _tell(self, every: float) -> None:
+    def _report_progress(self, every: float) -> None:
         # Task name -> number of cluster checks because of this task.
         looked: dict[str, int] = {}
         missing = self.get_option("missing")

@@ -25,14 +25,14 @@ class SiteChange:
 
 
 def changes(results: Foreseen) -> list[SiteChange]:
-    found = []
+    planned = []
     for host, daemons in results.items():
         for daemon, result in daemons.items():
             if result.get("failed"):
-                found.append(SiteChange(host, daemon, str(result.get("msg", "")), known=False))
+                planned.append(SiteChange(host, daemon, str(result.get("msg", "")), known=False))
             elif result.get("changed") or result.get("stale"):
-                found.append(SiteChange(host, daemon, _what(result)))
-    return found
+                planned.append(SiteChange(host, daemon, _what(result)))
+    return planned
 
 
 def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int]) -> list[str]:
@@ -49,7 +49,7 @@ def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost:
     ):
         if order:
             text.append("restart %s, one at a time: %s (%s)" % (kind, ", ".join(order), cost))
-    return ["site.yml would", *("  " + line for line in text)] if text else ["site.yml would change nothing"]
+    return ["horaedb.cluster.site would", *("  " + line for line in text)] if text else ["horaedb.cluster.site would change nothing"]
 
 
 def _what(result: Mapping[str, Any]) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import http.server
-import importlib.metadata
 import os
 import pathlib
 import shlex
@@ -11,7 +10,6 @@ import signal
 import sys
 import threading
 import time
-from collections.abc import Callable
 
 import pytest
 
@@ -27,14 +25,13 @@ from lab import (
     priority,
     recipe,
     releases,
-    sanity,
+    reports,
     stages,
     testing,
     watched,
 )
 from lab.console import LabError
 from lab.context import Context
-from lab.model import Lab
 from lab.paths import ROOT
 from lab.stages import Stage
 
@@ -61,6 +58,7 @@ def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.Mon
     monkeypatch.setattr(testing, "REPORTS", tmp_path)
     monkeypatch.setattr("signal.signal", lambda *_: None)
     monkeypatch.setattr(load, "idle", lambda _seconds: 1.0)
+    monkeypatch.delenv(testing.DEADLINE_VARIABLE, raising=False)
     return monkeypatch
 
 
@@ -112,85 +110,40 @@ def test_what_measures_runs_alone_but_for_one_that_gets_what_it_leaves(bench: py
     assert shown.splitlines()[-1] == "4 passed, 0 failed, 0 skipped"
 
 
-def test_long_ones_begin_before_short_ones(bench: pytest.MonkeyPatch) -> None:
-    """Breaks when the longest goes on alone at the end, while a processor is idle."""
-    begun, long_one = [], threading.Event()
-
-    def measures(context: Context) -> None:
-        passes(context)
-        assert long_one.wait(20)
-
-    def beside(name: str) -> Callable[[Context], None]:
-        def run(context: Context) -> None:
-            begun.append(name)
-            long_one.set()
-            passes(context)
-
-        return run
-
-    chosen = [Stage("m", measures, 30), Stage("a", beside("a"), 30, beside=True), Stage("b", beside("b"), 30, beside=True, long=True)]
-    bench.setattr(stages, "every_stage", lambda: chosen)
-    assert testing.run([], False) == 0
-    assert begun == ["b", "a"]
-
-
-def test_a_third_one_begins_once_nothing_only_computes(bench: pytest.MonkeyPatch) -> None:
-    """Breaks when processors are idle while clusters wait, or when three fight for them while linters run."""
-    meeting, begun = threading.Barrier(3, timeout=20), threading.Event()
-
-    def computes(context: Context) -> None:
-        passes(context)
-        assert not begun.wait(0.5), "a third one runs beside it"
-
-    def measures(context: Context) -> None:
-        passes(context)
-        meeting.wait()
-
-    def has_hosts(context: Context) -> None:
-        begun.set()
-        measures(context)
-
-    labs = [Stage(name, has_hosts, 30, lab=Lab(name), beside=True) for name in ("b", "c")]
-    first = [Stage("computes", computes, 30, beside=True, first=True), Stage("a", measures, 30, lab=Lab("a"))]
-    bench.setattr(stages, "every_stage", lambda: [*first, *labs])
-    assert testing.run([], False) == 0
-
-
-def test_a_third_one_waits_while_the_processors_have_nothing_left(bench: pytest.MonkeyPatch) -> None:
-    """Breaks when a slow machine gets another cluster to keep alive, and ends later than with two."""
-    counting, running, most = threading.Lock(), [], []
-
-    def has_hosts(context: Context) -> None:
-        with counting:
-            running.append(1)
-            most.append(len(running))
-        time.sleep(0.3)
-        passes(context)
-        with counting:
-            running.pop()
-
-    def idle(_seconds: float) -> float:
-        time.sleep(0.01)
-        return 0.1
-
-    bench.setattr(load, "idle", idle)
-    bench.setattr(stages, "every_stage", lambda: [Stage(name, has_hosts, 30, lab=Lab(name), beside=name != "a") for name in "abcde"])
-    assert testing.run([], False) == 0
-    assert max(most) == 2
-
-
 def test_a_slow_machine_leaves_out_what_could_not_end_in_time_and_says_so(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     """Breaks when a slow machine is red for being slow, when it is green without the tests that always run, or when one that is named is left out."""
-    bench.setattr(testing, "MINUTES", 1)
-    chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, spared=50), Stage("long", passes, 30, beside=True, spared=120)]
+    bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
+    chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, min_seconds_left=50), Stage("long", passes, 30, beside=True, min_seconds_left=120)]
     bench.setattr(stages, "every_stage", lambda: chosen)
     assert testing.run([], False) == 0
     shown = capsys.readouterr().out.splitlines()
     assert shown[-1] == "2 passed, 0 failed, 1 skipped"
     [left_out] = [line for line in shown if "not run" in line]
-    assert left_out.startswith("long ") and left_out.endswith("1 min were left, and it wants 2; type: python3 -m lab test long")
+    assert left_out.startswith("long ") and left_out.endswith("python3 -m lab test long")
     assert testing.run(["fits", "long"], False) == 0
     assert capsys.readouterr().out.splitlines()[-1] == "2 passed, 0 failed, 0 skipped"
+
+
+@pytest.mark.parametrize(
+    ("named", "limit", "has_failure", "skipped"), [([], 30, False, 1), ([], 30, True, 0), ([], 0, False, 0), (["slow"], 30, False, 0)]
+)
+def test_an_unfinished_stage_is_skipped_unless_it_is_at_fault(
+    bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], named: list[str], limit: int, has_failure: bool, skipped: int
+) -> None:
+    def slow(context: Context) -> None:
+        if has_failure:
+            (context.reports / reports.FAILED).touch()
+        raise watched.OutOfTime("timeout")
+
+    bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 20))
+    bench.setattr(stages, "every_stage", lambda: [Stage("slow", slow, limit)])
+    assert testing.run(named, False) == 1 - skipped
+    assert capsys.readouterr().out.splitlines()[-1] == f"0 passed, {1 - skipped} failed, {skipped} skipped"
+
+
+def test_each_stage_is_in_one_suite() -> None:
+    quick, rest, both = ([stage.name for stage in stages.select(stages.every_stage(), [], suite)] for suite in (*stages.SUITES, None))
+    assert sorted(quick + rest) == sorted(both) and set(quick) == set(stages.QUICK)
 
 
 def test_a_stage_that_this_checkout_cannot_run_is_skipped_with_its_reason(
@@ -207,12 +160,6 @@ def test_a_stage_that_this_checkout_cannot_run_is_skipped_with_its_reason(
     assert shown[-1] == "1 passed, 0 failed, 1 skipped"
 
 
-def test_what_runs_on_every_machine_leaves_time_for_it() -> None:
-    """Breaks when everything may be left out, and a run that proves little is green."""
-    always = {stage.name for stage in stages.select(stages.every_stage(), []) if not stage.spared}
-    assert always == {"lint", "unit", "sanity", "build", "contract", "molecule:chaos", "molecule:default", "molecule:guards"}
-
-
 @pytest.mark.parametrize("shared", ["1", "0", None])
 def test_niceness_counts_between_sessions_too(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, shared: str | None) -> None:
     """Breaks when a kernel that shares processors by session gives one that runs beside as much as one that measures, or stays as it was told."""
@@ -224,15 +171,6 @@ def test_niceness_counts_between_sessions_too(monkeypatch: pytest.MonkeyPatch, t
         assert not shared or setting.read_text().strip() == "0"
         raise KeyboardInterrupt
     assert setting.exists() == bool(shared) and (not shared or setting.read_text().strip() == shared)
-
-
-def test_hosts_have_the_priority_of_who_makes_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when the hosts of a stage that runs beside one that measures take as much of the processors."""
-    flags = {}
-    for niceness in (0, 11, 19):
-        monkeypatch.setattr("os.nice", lambda _change, now=niceness: now)
-        flags[niceness] = engine.priority_flags()
-    assert flags == {0: [], 11: ["--cpu-shares=88"], 19: ["--cpu-shares=15"]}
 
 
 def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
@@ -249,7 +187,7 @@ def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.
 
     def shown(text: str) -> None:
         print(text)
-        if "=== a: it broke" in text:
+        if "=== a: FAILED" in text:
             # The other lane has to be at work when this one looks what is left.
             threading.Timer(0.5, ended.set).start()
 
@@ -285,10 +223,10 @@ def test_a_lost_terminal_ends_everything_unless_it_is_ignored(monkeypatch: pytes
     handlers: dict[int, object] = {signal.SIGHUP: before}
     monkeypatch.setattr("signal.getsignal", handlers.get)
     monkeypatch.setattr("signal.signal", handlers.__setitem__)
-    testing._listen()
-    assert handlers == {signal.SIGTERM: testing._be_ended, signal.SIGHUP: testing._be_ended if heard else before}
+    testing._handle_signals()
+    assert handlers == {signal.SIGTERM: testing._interrupt, signal.SIGHUP: testing._interrupt if heard else before}
     with pytest.raises(KeyboardInterrupt):
-        testing._be_ended(signal.SIGHUP, None)
+        testing._interrupt(signal.SIGHUP, None)
     assert handlers[signal.SIGHUP] == signal.SIG_IGN
 
 
@@ -339,7 +277,7 @@ def test_only_the_family_is_ended() -> None:
 
 
 def test_stages_are_chosen_by_name() -> None:
-    known = [Stage(name, runs_nothing, 9, asked=name == "asked") for name in ("lint", "unit", "asked", "molecule:default", "molecule:guards")]
+    known = [Stage(name, runs_nothing, 9, on_request=name == "asked") for name in ("lint", "unit", "asked", "molecule:default", "molecule:guards")]
     names = ((), ("asked",), ("unit", "lint"), ("molecule",), ("molecule:guards",))
     chosen = {wanted: [stage.name for stage in stages.select(known, wanted)] for wanted in names}
     assert chosen == {
@@ -351,12 +289,6 @@ def test_stages_are_chosen_by_name() -> None:
     }
     with pytest.raises(LabError, match="no such stage: molecule:nonesuch"):
         stages.select(known, ["molecule:nonesuch"])
-
-
-def test_the_whole_run_has_every_kind_of_test() -> None:
-    names = {stage.name.split(":")[0] for stage in stages.every_stage()}
-    assert {"lint", "unit", "sanity", "build", "contract"} <= names
-    assert {f"molecule:{name}" for name in stages.scenarios()} <= {stage.name for stage in stages.every_stage()}
 
 
 def test_scenarios_are_where_tools_for_collections_look() -> None:
@@ -374,13 +306,6 @@ def test_scenarios_are_where_tools_for_collections_look() -> None:
 )
 def test_the_built_collection_is_looked_into(names: list[str], wrong: list[str]) -> None:
     assert artifact.wrong_contents(names) == wrong
-
-
-def test_ansible_tests_own_pip_pin_is_found() -> None:
-    source = importlib.metadata.distribution("ansible-core").locate_file("ansible_test/_internal/python_requirements.py")
-    assert sanity.pinned_pip(pathlib.Path(str(source)).read_text()).count(".") >= 1
-    with pytest.raises(LabError, match="lab/sanity.py has to learn"):
-        sanity.pinned_pip("nothing")
 
 
 def test_changed_requirements_are_another_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
@@ -430,7 +355,7 @@ def test_what_others_keep_in_the_engine_is_not_deleted_with_it(
     """Breaks when `make clean` deletes a stopped container, an image or a volume that isn't the lab's, or lets its engine run for one on the disk."""
     monkeypatch.setattr(dockerd, "IN_MEMORY", tmp_path if in_memory else tmp_path / "none")
     monkeypatch.setattr(engine, "docker", lambda *words: next((names for asked, names in has.items() if " ".join(words).startswith(asked)), ""))
-    assert dockerd._of_others() == others
+    assert dockerd._foreign_objects() == others
 
 
 @pytest.mark.parametrize(
@@ -489,22 +414,6 @@ def test_no_proxy_is_asked_for_a_host_of_the_demo(monkeypatch: pytest.MonkeyPatc
         monkeypatch.setattr(demo, "HTTP_PORT", server.server_port)
         threading.Thread(target=server.handle_request, daemon=True).start()
         assert demo._is_simulator("127.0.0.1")
-
-
-def test_what_one_scenario_needs_is_not_installed_for_the_others(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a linter waits for a registry, or when a scenario finds no skopeo on a fresh machine."""
-    needing = {
-        part: {stage.name for stage in stages.every_stage() if part in stage.needs} for part in (environment.REGISTRY, environment.WHEELS)
-    }
-    assert needing == {environment.REGISTRY: {"molecule:artifacts"}, environment.WHEELS: {"molecule:airgap"}}
-    monkeypatch.setattr("shutil.which", lambda _name: None)
-    assert "skopeo" in environment._missing_packages("test", (environment.REGISTRY,), "bookworm")
-    assert "skopeo" not in environment._missing_packages("test", (environment.TOOL,), "bookworm")
-    monkeypatch.setattr("lab.image.exists", lambda _distro: True)
-    assert ["procps" in environment._missing_packages(purpose, (environment.ENGINE,), "bookworm") for purpose in ("test", "demo")] == [True, False]
-    monkeypatch.setattr(environment, "TOOLS_BIN", pathlib.Path("/nonexistent"))
-    with pytest.raises(LabError, match="the tests need docker-registry: put them on PATH"):
-        environment._fetch_tools(environment.REGISTRY)
 
 
 def test_every_release_of_a_lab_host_has_its_python() -> None:

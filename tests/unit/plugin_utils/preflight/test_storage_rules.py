@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Finding, Rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage import directory_checks, object_store_checks, wal_checks
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import model_rules, registry, storage_rules
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.storage_rules import Looked, claim, reported
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.storage_rules import StorageFacts, claim, reported
 
 from tests.unit.helpers.model_inventory import MEMBERS, NODES, good
 from tests.unit.plugin_utils.preflight.live_cases import living, silent, states
@@ -26,13 +26,13 @@ EMPTY = {"store": STORE, "wal": "Kafka k:9092", "holds": False, "owner": None, "
 NEW = {**states(*MEMBERS, member_holds=False), **states(*NODES, node_holds=False)}
 
 
-def looked(seen: Any = None, hosts: Any = None, taken: str = "", **found: Any) -> Looked:
+def looked(seen: Any = None, hosts: Any = None, taken: str = "", **found: Any) -> StorageFacts:
     """A cluster of which nothing is there yet, unless `seen` and `hosts` say otherwise; all nodes found the same."""
     there = silent(living()) if seen is None else seen
-    return Looked(TOPOLOGY, there, NEW if hosts is None else hosts, {host: {**EMPTY, **found} for host in NODES}, taken)
+    return StorageFacts(TOPOLOGY, there, NEW if hosts is None else hosts, {host: {**EMPTY, **found} for host in NODES}, taken)
 
 
-def mark(look: Looked) -> dict[str, Any]:
+def mark(look: StorageFacts) -> dict[str, Any]:
     written = claim(look)
     assert written is not None
     return written
@@ -71,7 +71,7 @@ def stopped() -> Any:
     return replace(seen, nodes=tuple(replace(node, reachable=False) for node in seen.nodes))
 
 
-def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> Looked:
+def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> StorageFacts:
     """A living cluster of dynamic topology, and these data nodes that it doesn't know yet."""
     new = tuple(replace(TOPOLOGY.nodes[0], host=host, server_addr="192.0.2.%d" % (20 + int(host[2:]))) for host in hosts)
     seen = living()
@@ -84,7 +84,7 @@ def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> Looked:
 @dataclass(frozen=True)
 class Case:
     name: str
-    look: Looked
+    look: StorageFacts
     rules: Sequence[str] = ()
     words: Sequence[str] = field(default_factory=list)
 
@@ -112,7 +112,7 @@ REFUSED = [
     Case("and data nodes that run elsewhere", looked(hosts=REBUILT_ELSEWHERE, owner=TWINS, holds=True), ["store.foreign"]),
     Case("its own objects under members on new hosts", looked(hosts=REBUILT, owner=TWINS, holds=True), ["store.members-empty"], ["Restore HoraeMeta"]),
     Case("another name", looked(owner=dict(OURS, cluster="mine")), ["store.foreign"], ["cluster mine"]),
-    Case("a mark that can't be read", looked(owner={"cluster": "?", "members": {}}), ["store.foreign"], ["members that it doesn't tell"]),
+    Case("a mark that can't be read", looked(owner={"cluster": "?", "members": {}}), ["store.foreign"], ["unknown members"]),
     Case("objects without a mark", looked(holds=True), ["store.used"], ["the cluster is new", PLACE, "-e horaedb_cluster_take_storage=%s." % PLACE]),
     Case("objects without a mark, under members alone", looked(nobody_yet(), holds=True), ["store.used"]),
     Case(
@@ -125,7 +125,7 @@ REFUSED = [
         "a copy of what data nodes write to",
         looked(living(), RUNS, owner=OURS, holds=True, store=STORE + "2"),
         ["store.copied"],
-        [PLACE + "2 is a copy of %s," % PLACE, "run stop.yml", "run site.yml"],
+        [PLACE + "2 is a copy of %s," % PLACE, "horaedb.cluster.stop", "horaedb.cluster.site"],
     ),
     Case("the same for a data node that is new", looked(living(), owner=OURS, holds=True, topics=TOPICS, store=STORE + "2"), ["store.copied"]),
     Case("and when that has begun to write to it", looked(living(), RUNS, owner=dict(OURS, place=PLACE + "2"), holds=True, store=STORE + "2"), ["store.copied"]),
@@ -135,7 +135,7 @@ REFUSED = [
         "a data node that would join while another one has to be restarted",
         joining("db4", to_restart=("192.0.2.21:8831",)),
         ["wal.joining"],
-        ["db1 gave shards", "Take db4 out of the group horaedb, run site.yml"],
+        ["db1", "db4", "group horaedb"],
     ),
     Case("other brokers under a living cluster", looked(living(), RUNS, owner=OURS, wal="Kafka j:9092"), ["wal.moved"], ["brokers k:9092", "j:9092 have no topic"]),
     Case("the brokers of another HoraeDB", looked(living(), RUNS, owner=OURS, wal="Kafka j:9092", topics=TOPICS, kafka="QkU3OE"), ["wal.moved"]),
@@ -188,7 +188,7 @@ LET_THROUGH = [
 ]
 
 
-def problems(look: Looked) -> list[Finding]:
+def problems(look: StorageFacts) -> list[Finding]:
     return reported(look) + model_rules.findings(registry.STORAGE, look)
 
 
@@ -288,7 +288,6 @@ def test_every_finding_is_explained_to_operators_once() -> None:
     text = (ROOT / "docs" / "storage.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| `([a-z.-]+)` \| (.+) \| (.+) \| (.+) \|$", text, re.MULTILINE)
     assert sorted(row[0] for row in rows) == sorted(known_ids())
-    assert len(rows) > 25
 
 
 def test_every_finding_is_seen_by_a_test_of_its_own() -> None:

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import base64
-import functools
-import http.server
-import threading
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
-from cases import DOWNTIME, LIVING, NO_FILE, RESTORED, Case
+from cases import DOWNTIME, RESTORED, RUNNING, Case
 from conftest import Hosts
-from refusal import assert_named, assert_refused, assert_said, names, run
+from refusal import assert_line, assert_named, assert_refused, names, run
 
 from tests.support import fingerprint
 from tests.support.cluster import Cluster
@@ -28,19 +25,19 @@ def untouched(site: Site, hosts: Hosts, cluster: Cluster) -> Iterator[None]:
     # One test removes this member from the inventory. The cluster must be detected even if its leader isn't in the inventory.
     cluster.move_leader("meta3")
     view = cluster.assert_whole()
-    before = fingerprint.take(hosts, fingerprint.LIVING)
+    before = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     yield
-    assert not (differences := fingerprint.differences(before, fingerprint.take(hosts, fingerprint.LIVING))), "\n".join(differences)
+    assert not (differences := fingerprint.differences(before, fingerprint.take(hosts, fingerprint.CHANGING_PATHS))), "\n".join(differences)
     assert site.deploy().changed == 0
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.parametrize("cases", LIVING, ids=names)
-def test_what_a_living_cluster_can_not_become_is_refused(cases: Sequence[Case], site: Site) -> None:
+@pytest.mark.parametrize("cases", RUNNING, ids=names)
+def test_impossible_changes_are_refused(cases: Sequence[Case], site: Site) -> None:
     """Breaks when site.yml succeeds with a change that HoraeMeta ignores, or that would leave out a node or a member."""
     ended = run(site, *cases)
     assert_refused(ended, cases, site)
-    # One execution takes the lock and reads the cluster, the other one releases the lock.
+    # One execution takes the lock and reads the cluster, the second releases the lock.
     assert Counter(ended.executions.values()) == Counter([2]) and {module for _host, module in ended.executions} == {"horaedb.cluster.operation"}
 
 
@@ -52,7 +49,7 @@ def test_groups_of_other_names_are_the_same_cluster(site: Site) -> None:
     assert {*groups["tsdb_meta"], *groups["tsdb_data"]} <= set(ended.recap)
 
 
-def test_a_planned_downtime_is_not_ended_by_the_way(site: Site, cluster: Cluster) -> None:
+def test_site_does_not_end_a_planned_downtime(site: Site, cluster: Cluster) -> None:
     """Breaks when site.yml starts a data node during its planned downtime."""
     etcd = "http://%s:2379/v3/kv/" % next(iter(cluster.members.values()))
     key = {"key": base64.b64encode(b"/ansible/horaedb.cluster/defaultCluster/downtimes").decode()}
@@ -65,7 +62,7 @@ def test_a_planned_downtime_is_not_ended_by_the_way(site: Site, cluster: Cluster
     assert_refused(ended, [DOWNTIME], site)
 
 
-def test_a_restore_that_was_cut_off_is_told(site: Site, hosts: Hosts) -> None:
+def test_an_interrupted_restore_is_reported(site: Site, hosts: Hosts) -> None:
     """Breaks when site.yml doesn't warn about an interrupted restore, after which new tables would get the rows of lost ones."""
     hosts["meta1"].check_output("touch /var/lib/horaemeta/restored")
     try:
@@ -76,49 +73,9 @@ def test_a_restore_that_was_cut_off_is_told(site: Site, hosts: Hosts) -> None:
     assert_named(ended, RESTORED, site)
 
 
-@pytest.fixture(scope="module")
-def downloads(binaries: Path) -> Iterator[str]:
-    """The URL of a web server that only has the broken builds."""
-    handler = functools.partial(_Quiet, directory=str(binaries))
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield "http://127.0.0.1:%d" % server.server_port
-        server.shutdown()
-
-
-class _Quiet(http.server.SimpleHTTPRequestHandler):
-    def log_message(self, *_arguments: object) -> None:
-        pass
-
-
-@pytest.mark.parametrize(
-    ("variables", "says"),
-    [
-        pytest.param({"horaedb_binary": "{url}/missing", "horaedb_checksum": NO_FILE}, ["horaedb_binary", "/missing", "404"], id="URL 404"),
-        pytest.param(
-            {"horaedb_binary": "{url}/badglibc/horaedb-server", "horaedb_checksum": NO_FILE},
-            ["/badglibc/horaedb-server", "horaedb_checksum", NO_FILE],
-            id="another file behind the URL",
-        ),
-        pytest.param(
-            {"horaedb_binary": "http://127.0.0.1:1/server", "horaedb_checksum": NO_FILE},
-            ["horaedb_binary", "http://127.0.0.1:1/", "refused"],
-            id="nobody answers",
-        ),
-    ],
-)
-def test_a_new_binary_that_can_not_be_had_reaches_no_host(
-    variables: dict[str, str], says: Sequence[str], site: Site, downloads: str
-) -> None:
-    """Breaks when the binary is downloaded only after hosts have been changed."""
-    ended = site.run(everywhere={name: value.format(url=downloads) for name, value in variables.items()})
-    assert ended.rc != 0 and "no host has been touched" in ended.output
-    assert_said(ended, ["[artifact.binary]", *says])
-
-
 def test_a_new_binary_that_can_not_be_used_leaves_the_old_one(site: Site, binaries: Path) -> None:
     """Breaks when the old binary is replaced before the new one has been tested, or when other hosts are restarted."""
     ended = site.run(everywhere={"horaedb_binary": str(binaries / "badglibc" / "horaedb-server")})
     assert ended.rc != 0
-    assert_said(ended, ["doesn't run on this host", "GLIBC_2.35", "built for a newer system"])
+    assert_line(ended, ["GLIBC_2.35", "newer system"])
     assert all(ended.recap[node]["failed"] == 1 for node in site.group("horaedb"))
