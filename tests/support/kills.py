@@ -17,16 +17,19 @@ VARIABLE = "HORAE_KILLS"
 SEED = 2026
 # Seconds into a task: while the module is sent, while the binary is sent, and while the module waits for the daemon.
 MOMENTS = (0.0, 0.5, 1.5)
-LONG_TASKS = ("desired state]", "test it and release the lock")
+LONG_TASKS = ("desired state]", ": Restart the member]", ": Restart the data node]", "test it and release the lock")
 LOCKS = "Validate the cluster]"
 # These tasks contact no host, so a kill there has the same effect as one at the start of the next task.
 CONTROLLERS_OWN = (
     "Validating arguments",
-    "Run preflight",
-    "TASK [Restart the",
-    "Protect the shards",
-    "TASK [Renew the operation lock",
-    "Check the remaining hosts",
+    "Use the groups",
+    "Begin with the next host",
+    "Continue on the members",
+    "Resolve open points",
+    "End preflight",
+    "End hung members and wait",
+    "Test the connections of",
+    "Test remote storage]",
     "Select the",
     "Add hosts to the groups",
     "Refuse a run",
@@ -43,6 +46,24 @@ NODE_DAEMONS = ("horaedb-meta-proxy", "horaedb")
 
 # The arguments kill_at and kill_after of playbook.run -> the run
 Start = Callable[[Callable[[str], bool], float], Run]
+
+# Python loads this on a host. It kills a module that calls the function, and removes itself.
+TRAP = """
+import os, sys
+def profile(frame, event, _argument):
+    if event == "call" and frame.f_code.co_name == %r and "horaedb" in frame.f_code.co_filename:
+        os.unlink(__file__[:-2] + "pth")
+        os.kill(os.getpid(), 9)
+if sys.argv == [""]:
+    sys.setprofile(profile)
+"""
+
+
+def inside_procedure(host: Any, name: str, function: str) -> tuple[str]:
+    """Kill the next module on the host `name` that calls `function`. Return the output at which to kill its controller."""
+    path = "/usr/lib/python3/dist-packages/trap_" + function
+    host.check_output("mkdir -p %s && echo %s >%s.py && echo import trap_%s >%s.pth", os.path.dirname(path), TRAP % function, path, function, path)
+    return ("fatal: [%s]" % name,)
 
 
 class Sequences:

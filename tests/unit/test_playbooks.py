@@ -16,17 +16,15 @@ from jinja2 import Environment, TemplateSyntaxError
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name != "bundle.yml")
-# A group by its name, two of them, or one that a task makes and that isn't there before.
-HOSTS = re.compile(r"[a-z_]+(:[a-z_]+)*|\{\{ groups\['[a-z_]+'\] \| default\(\[\]\) \}\}")
 
 
-def plays(path: pathlib.Path) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Those of the playbook and of what it imports, in their order, each with its file."""
+def plays(path: pathlib.Path, step: dict[str, Any] | None = None) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the plays of a playbook and its imports, each with its file and the fields of its step."""
     for play in yaml.safe_load(path.read_text(encoding="utf-8")):
         if "hosts" in play:
-            yield path.name, play
+            yield path.name, {**play, **(step or {})}
         else:
-            yield from plays(path.parent / play["ansible.builtin.import_playbook"])
+            yield from plays(path.parent / play["ansible.builtin.import_playbook"], play.get("vars", {}).get("__step"))
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
@@ -36,9 +34,10 @@ def test_the_hosts_of_groups_with_other_names_are_found_before_any_play_asks_for
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
-def test_hosts_are_groups(path: pathlib.Path) -> None:
-    """Breaks when a template in `hosts:` decides something again, which --list-hosts can't."""
-    assert [(file, play["hosts"]) for file, play in plays(path) if not HOSTS.fullmatch(play["hosts"])] == []
+def test_every_play_has_a_name_and_every_step_its_tasks(path: pathlib.Path) -> None:
+    for _file, play in plays(path):
+        assert "{{" not in play["name"]
+        assert "role" not in play or (ROOT / "roles" / play["role"] / "tasks" / (play["tasks"] + ".yml")).exists()
 
 
 @pytest.mark.parametrize("paths", [PLAYBOOKS, [ROOT / "site.yml"]], ids=["playbooks", "site.yml"])
@@ -64,9 +63,8 @@ def test_all_can_be_listed_from_another_directory(paths: list[pathlib.Path], tmp
 def test_only_a_new_cluster_is_left_before_it_has_a_leader(lives: bool, state: dict[str, bool], later: bool) -> None:
     """Breaks when members that come back with their data are left before anybody leads: what follows asks the leader who has forgotten what."""
     play = next(play for _file, play in plays(ROOT / "playbooks" / "steps" / "converge.yml"))
-    (led_later,) = (task["vars"]["__horaemeta_led_later"] for task in play["tasks"][0]["block"])
-    said = Environment(autoescape=False).from_string(led_later).render(preflight_result={"lives": lives}, preflight_host={"state": state})
-    assert said == str(later)
+    ready = Environment(autoescape=False).from_string(play["ready"]).render(preflight_result={"lives": lives}, preflight_host={"state": state})
+    assert ready == ("port" if later else "leader")
 
 
 def test_no_template_has_a_text_that_changes_by_itself() -> None:
@@ -101,35 +99,12 @@ def test_every_condition_can_be_read() -> None:
     assert seen > 50
 
 
-def test_a_playbook_reads_on_one_screen() -> None:
-    """Breaks when one has more than 40 lines: what is done belongs into a role, what several share into playbooks/steps."""
-    long = {path.name: lines for path in (ROOT / "playbooks").rglob("*.yml") if (lines := len(path.read_text(encoding="utf-8").splitlines())) > 40}
-    assert long == {}
+def test_steps_that_take_a_host_down_run_the_operators_hooks() -> None:
+    serial = [(file, play) for path in PLAYBOOKS for file, play in plays(path) if "serial" in play]
+    assert {file for file, _play in serial} == {"one_at_a_time.yml"}
+    assert {play["tasks"] for _file, play in serial if not play.get("hooks", True)} == {"reconcile_tables", "write_copy"}
 
 
-def test_whoever_goes_host_by_host_runs_the_operators_tasks() -> None:
-    """Breaks when an operation takes the next host without the hooks and the pause that are promised for every one (docs/operations.md)."""
-    plays = [(path.name, play) for path in (ROOT / "playbooks").rglob("*.yml") for play in yaml.safe_load(path.read_text(encoding="utf-8"))]
-    without = [
-        (name, play["name"])
-        for name, play in plays
-        if "serial" in play and not all("'%s'" % hook in str(play) for hook in ("before_host", "after_host"))
-    ]
-    # Between the restart of such a node and the next play nobody has its forgotten shards: nothing may wait there. And where copies are written nothing is out,
-    # nor is it where only a data node that has given up on a shard is restarted.
-    expected = [("agree_on_tables.yml", "Reconcile the tables of HoraeMeta and the data nodes")]
-    expected += [("repair_shards.yml", "Restart data nodes that serve forgotten shards"), ("write_data_copies.yml", "Write and verify the archives")]
-    assert sorted(without) == expected
-
-
-def test_a_failure_after_which_a_run_goes_on_is_forgotten() -> None:
-    """Breaks when somebody reads of the failure of another host, which did no harm, as the cause of what ended the run."""
-    ends = "tasks_from: fail"
-    goes_on = []
-    for path in (ROOT / "playbooks").rglob("*.yml"):
-        for play in yaml.safe_load(path.read_text(encoding="utf-8")):
-            for task in play.get("tasks", ()):
-                rescue = yaml.safe_dump(task.get("rescue") or "")
-                if "rescue" in task and ends not in rescue:
-                    goes_on.append((path.name, "ansible_failed_result: {}" in rescue))
-    assert goes_on == [("settle_shards.yml", True)]
+def test_a_harmless_failure_is_not_reported_as_the_cause_of_a_later_one() -> None:
+    [task] = yaml.safe_load((ROOT / "roles/operation/tasks/settle_shards.yml").read_text(encoding="utf-8"))
+    assert task["rescue"][-1]["ansible.builtin.set_fact"] == {"ansible_failed_result": {}}

@@ -17,8 +17,7 @@ from tests.support.machines import KEEPER, Machines
 from tests.support.operator import Operator, Processes, once
 
 TEN_MINUTES = 600
-GATE = "TASK [Wait until the rest of the cluster is healthy"
-RESTART = "TASK [horaedb.cluster.horaedb : Apply HoraeDB's desired state"
+RESTART = "TASK [horaedb.cluster.horaedb : Restart the data node]"
 # Longer than a restart and the check after it.
 CUT = 20.0
 # Three times the duration of a successful start, so that a failing one doesn't take the whole 60 s.
@@ -40,6 +39,7 @@ def test_a_roll_stops_when_something_else_is_gone(
     gone = (("meta2", "horaemeta"), ("db3", "horaedb"))
 
     def fail() -> None:
+        until(lambda: None if replaced(before, running(), "horaedb") else "db1 has not stopped", 90)
         for place in gone:
             machines.kill(*place)
 
@@ -47,7 +47,7 @@ def test_a_roll_stops_when_something_else_is_gone(
         try:
             # After the check before the first node: that node restarts with everything healthy, the second one must not.
             expect = ("member meta2", "doesn't answer")
-            run = operator.refused("restart", "--limit", "db1,db2", extra=WITHOUT_LEADER, watch=once(GATE, RESTART, do=fail), expect=expect)
+            run = operator.refused("restart", "--limit", "db1,db2", extra=WITHOUT_LEADER, watch=once(RESTART, do=fail), expect=expect)
             assert "data node db3" in run.output
             until(lambda: keys.differs(view), 15)
         finally:
@@ -73,7 +73,7 @@ def test_a_roll_waits_for_a_member_that_cannot_be_reached_for_a_while(
             rolled.append(replaced(before, running(), "horaedb"))
 
     with load.phase("`restart.yml`, and meanwhile a member's cable is pulled for %g s" % CUT):
-        operator.done("restart", "--limit", "db1,db2", watch=once(GATE, RESTART, do=cut))
+        operator.done("restart", "--limit", "db1,db2", watch=once(RESTART, do=cut))
     assert rolled[0] <= {"db1"}, "a second node went down while a member was missing"
     assert replaced(before, running(), "horaedb") == {"db1", "db2"}
     assert cluster.assert_whole() == view
@@ -88,7 +88,7 @@ def test_a_killed_proxy_and_wrong_clocks_are_harmless(
     with machines.another_time("meta2", TEN_MINUTES, "horaemeta", KEEPER), machines.another_time("db2", -TEN_MINUTES, "horaedb"):
         machines.on("meta2").check_output("systemctl restart %s" % KEEPER)
         with load.phase("`restart.yml`, a proxy killed, the clocks of two hosts 10 minutes off"):
-            operator.done("restart", watch=once(GATE, do=lambda: machines.crash("db3", "horaedb-meta-proxy")))
+            operator.done("restart", watch=once(RESTART, do=lambda: machines.crash("db3", "horaedb-meta-proxy")))
         assert cluster.assert_whole() == view
         # Make the member with the wrong clock responsible for the other hosts.
         cluster.move_leader("meta2")

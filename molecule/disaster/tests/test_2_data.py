@@ -14,8 +14,8 @@ from tests.support.operator import Operator
 from tests.support.rows import Rows, make, spread
 
 COPYING = {
-    "stopped, with nothing held": ["TASK [Save or restore the data]", "TASK [horaedb.cluster.horaedb : Keep its data"],
-    "serving again, with its copy half written": ["TASK [horaedb.cluster.horaedb : Write the archive]"],
+    "stopped, with nothing held": ["TASK [horaedb.cluster.horaedb : Keep its data"],
+    "serving again, with its copy half written": ["TASK [horaedb.cluster.horaedb : Write and verify the archive]"],
 }
 
 

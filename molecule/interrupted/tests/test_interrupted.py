@@ -16,7 +16,7 @@ import pytest
 
 from tests.support import kills, playbook
 from tests.support.cluster import Cluster, until
-from tests.support.kills import at_task, daemons, half_done
+from tests.support.kills import daemons, half_done
 from tests.support.rows import Rows
 from tests.support.services import events, process, slow_start
 from tests.support.traffic import Reader
@@ -124,16 +124,14 @@ def test_a_slow_restart_stays_protected_when_its_controller_dies(
     old = process(on("db1"), "horaedb")
     change = {**CHANGE, "horaedb_settings": {"logger": {"level": "warn"}}}
     with slow_start(on("db1"), "horaedb", AWAY):
-        # The lock and the health check are the first two tasks.
-        third = at_task(3, "PLAY [Restart the data nodes")
 
-        def while_the_module_works(line: str) -> bool:
-            if not third(line):
+        def after_the_stop(line: str) -> bool:
+            if ": Restart the data node]" not in line:
                 return False
-            until(lambda: None if on("db1").run("pgrep " + kills.MODULES).rc == 0 else "no module is at work on db1", 30)
+            until(lambda: "db1 has not stopped" if on("db1").run("kill -0 %s" % old.pid).rc == 0 else None, 90, 0.2)
             return True
 
-        dead = playbook.run("site.yml", inventory, variables=change, kill_at=while_the_module_works, kill_after=4)
+        dead = playbook.run("site.yml", inventory, variables=change, kill_at=after_the_stop)
         assert dead.rc == -signal.SIGKILL, dead.output
         died = time.monotonic()
         assert_complete(inventory, cluster, on, change)

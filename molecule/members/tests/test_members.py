@@ -13,26 +13,23 @@ import pytest
 
 from tests.support.cluster import Cluster, until
 from tests.support.keys import leader as agreed_leader
+from tests.support.kills import inside_procedure
 from tests.support.load import Load
 from tests.support.machines import KEEPER, Machines
 from tests.support.operator import Operator, once
 from tests.support.services import events, port_in_use
 from tests.support.traffic import Refused, get, post
 
-JOINING = {
-    "old data moved": ("TASK [horaedb.cluster.horaemeta : Stop HoraeMeta and move its old data", "changed: [%s]"),
-    "a learner that isn't started": ("Add the member as a learner", "changed: [%s]"),
-    "a learner without a vote": ("Add the member as a learner", "Apply HoraeMeta's desired state", "changed: [%s]"),
-    "with its vote": ("Promote the learner", "changed: [%s]"),
-}
+# The functions before which a run is killed: after the old data was moved, as a learner without a vote, and as a learner that isn't started.
+JOINING = {"meta2": ("join", "promote"), "meta3": ("start",)}
 
 LEAVING = {
     "with the lock alone": ("TASK [horaedb.cluster.preflight : Validate the cluster]",),
-    "out of the members": ("TASK [Remove the member from the cluster]", "changed: [meta1]"),
+    "out of the members": ("Remove the member from the cluster]", "changed: [meta1]"),
     "with proxies that are to forget it": ("Apply the proxy's desired state", "changed: [db"),
-    "with the first that has": ("Restart the proxy", "changed: [db"),
+    "with the first that has": (": Restart the data node]", "changed: [db"),
     "as it is proved": ("test it and release the lock",),
-    "while the only member restarts": ("Restart HoraeMeta", "changed: [db"),
+    "while the only member restarts": ("Restart the only member", "changed: [db"),
 }
 
 
@@ -94,7 +91,7 @@ def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, l
     with load.phase("`replace_member.yml`, the disk of %s was lost" % member), Margin(cluster).kept():
         wipe(machines, member)
         # While the last member joins, request another replacement, which must be refused.
-        meanwhile = once("Start the member with an empty directory", do=another) if member == "meta3" else None
+        meanwhile = once("Check whether the member needs", do=another) if member == "meta3" else None
         operator.done("replace_member", extra={"horaemeta_replace": member}, watch=meanwhile)
     assert len(refused) == (member == "meta3") and cluster.assert_whole() == view
     # A data node may crash when the leader is lost, but no data node and no other member may be stopped on purpose.
@@ -118,15 +115,18 @@ def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, 
     load.assert_kept()
     # While the only member is stopped, the operation lock isn't renewed.
     elsewhere: dict[str, Any] = {"groups": {"horaemeta": ["meta1"]}, "hosts": {"meta1": {"horaemeta_peer_port": 22380}}}
-    operator.killed("move", at={"the only member is stopped": ("Apply HoraeMeta's desired state", "changed: [meta1]")}, **elsewhere)
+    operator.killed("move", at={"the only member is stopped": inside_procedure(machines.on("meta1"), "meta1", "copy_the_rest")}, **elsewhere)
     assert not machines.runs("meta1", "horaemeta")
     operator.done("move", **elsewhere)
     operator.done("move", groups={"horaemeta": ["meta1"]})
     with load.phase("`replace_member.yml`, one member to three, killed after each step"):
-        for host, moments in (("meta2", ("old data moved", "a learner without a vote")), ("meta3", ("a learner that isn't started", "with its vote"))):
+        for host, functions in JOINING.items():
             stay = ["meta1", "meta2"][: 1 if host == "meta2" else 2]
             join: dict[str, Any] = {"extra": {"horaemeta_replace": host}, "groups": {"horaemeta": [*stay, host]}}
-            operator.killed("replace_member", at={moment: [word.replace("%s", host) for word in JOINING[moment]] for moment in moments}, **join)
+            for function in functions:
+                operator.killed("replace_member", at={function: inside_procedure(machines.on(host), host, function)}, **join)
+            if host == "meta3":
+                operator.killed("replace_member", at={"with its vote": ("Add the member to the cluster", "changed: [meta3]")}, **join)
             operator.done("replace_member", **join)
             if host == "meta2":
                 # With two members, stopping one ends the quorum, and the lock can't be renewed. An interrupted run leaves the member stopped; after a

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support.cluster import Cluster
-from tests.support.kills import Sequences
+from tests.support.kills import Sequences, inside_procedure
 from tests.support.load import Load
 from tests.support.machines import Machines
 from tests.support.operator import Operator
@@ -18,16 +18,9 @@ from tests.support.site import Variables
 DISK = "/srv/disk"
 # The operator has created this user, as on disks shared by several hosts.
 NUMBER = 950
-# Maps each inventory host to the output after which the run is killed: while its data is copied, after the other members know its new address,
-# while it is stopped, while its shards are unmapped, and after it has started without them.
-KILLED = {
-    "meta1": ("TASK [Move the data]", "for meta1", "TASK [horaedb.cluster.operation : Move the data"),
-    "meta2": ("Change the member's address", "changed: [meta2]"),
-    "meta3": ("Change the member's address", "Apply HoraeMeta's desired state", "changed: [meta3]"),
-    "db1": ("TASK [Move the data]", "for db1", "TASK [horaedb.cluster.operation : Move the data"),
-    "db2": ("Unmap the shards", "changed: [db2]"),
-    "db3": ("Unmap the shards", "changed: [db3]", "Apply HoraeDB's desired state", "changed: [db3]"),
-}
+# The function before which the run is killed on each host: before the copy is marked as complete, after the other members know the new address,
+# while the daemon is stopped, while its shards are unmapped, and after it has started without them.
+KILLED = {"meta1": "_same", "meta2": "take_member_out", "meta3": "copy_the_rest", "db1": "_same", "db2": "return_data_node", "db3": "restore_shards"}
 
 
 @pytest.fixture
@@ -59,7 +52,7 @@ def test_everything_moves_and_comes_back(operator: Operator, cluster: Cluster, l
     names = {"db2": "%s:18831" % cluster.nodes["db2"], "db3": "%s:8831" % second["db3"]}
     moved = replace(cluster, members={**cluster.members, "meta3": second["meta3"]}, names=names)
     with load.phase("`move.yml`, killed once on each host"):
-        killer = Sequences(KILLED)
+        killer = Sequences({host: inside_procedure(machines.on(host), host, function) for host, function in KILLED.items()})
         while killer.left:
             assert operator.run("move", hosts=there, watch=killer.watch()).rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
         operator.done("move", hosts=there)

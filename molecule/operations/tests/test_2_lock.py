@@ -19,8 +19,7 @@ from tests.support.machines import Machines
 from tests.support.operator import Operator, Processes, once
 from tests.support.playbook import Run
 
-# The check before a node is stopped, the first step after taking the lock.
-GATE = "TASK [Wait until the rest of the cluster is healthy"
+RESTART = "TASK [horaedb.cluster.horaedb : Restart the data node]"
 
 
 def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
@@ -38,16 +37,9 @@ def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operato
     assert running() == before
 
 
-@pytest.mark.parametrize(
-    ("ended_by", "at"),
-    [
-        ("Ctrl-C", GATE),
-        ("a host that is gone", GATE),
-        ("a closed terminal", "TASK [horaedb.cluster.horaedb : Apply HoraeDB's desired state"),
-    ],
-)
+@pytest.mark.parametrize("ended_by", ["Ctrl-C", "a host that is gone", "a closed terminal"])
 def test_no_ended_run_blocks_the_next_run(
-    operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, ended_by: str, at: str
+    operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, ended_by: str
 ) -> None:
     """Breaks when a lock remains after its run, or when the journal shows the run as still active: fail.yml can't run in these cases.
     Also breaks when two playbooks change a cluster at once, or when the refusal doesn't name the lock's owner.
@@ -70,7 +62,7 @@ def test_no_ended_run_blocks_the_next_run(
         expect = (getpass.getuser(), socket.gethostname(), "restart", lock["since"], lock["id"])
         second.append(operator.refused("downtime", "--limit", "db3", extra={"horaedb_downtime": "begin"}, expect=expect))
 
-    restart, reached = ("restart", "--limit", "db1"), once(at, do=end)
+    restart, reached = ("restart", "--limit", "db1"), once(RESTART, do=end)
 
     def watch(line: str) -> bool:
         # Python sometimes misses the signal. Like an operator, send it again if the run continues.
@@ -85,7 +77,7 @@ def test_no_ended_run_blocks_the_next_run(
     finally:
         host.check_output("systemctl start ssh")
     assert ids and ended.rc != 0, ended.output
-    operator.done(*restart, watch=once(GATE, do=interfere) if ended_by == "Ctrl-C" else None)
+    operator.done(*restart, watch=once(RESTART, do=interfere) if ended_by == "Ctrl-C" else None)
     assert len(second) == (ended_by == "Ctrl-C"), "the run ended too early"
     assert keys.lock() is None and keys.downtimes() == {}
     assert [entry["result"] for entry in keys.journal() if entry["operation"]["id"] == ids[0]][0] in ("failed", "interrupted")

@@ -18,7 +18,7 @@ from tests.support.traffic import Refused
 BEGIN = {"horaedb_downtime": "begin"}
 END = {"horaedb_downtime": "end"}
 VERIFICATION = "PLAY [Test the cluster"
-GATE = "Wait until the rest of the cluster is healthy"
+GATE = "Take the data node out of service"
 # A container is back within seconds of its reboot; Ansible needs some time to notice. A real host takes minutes.
 LONGEST_REBOOT = 40.0
 

@@ -24,7 +24,7 @@ INPUTS = {
     "0.4.0": ({"horae_registry_username": "tester", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
     "0.5.0": ({"horaedb_cluster_registry_username": "tester"}, {"horaedb_cluster_unchecked_downloads": True}),
 }
-PLAYBOOKS = ("site.yml", "playbooks/restart.yml", "playbooks/backup.yml")
+PLAYBOOKS = ("playbooks/restart.yml", "site.yml", "playbooks/backup.yml")
 
 
 def test_clusters_of_earlier_releases_are_operated_as_they_are(inventory: Path, tmp_path: Path) -> None:

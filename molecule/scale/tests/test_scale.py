@@ -12,7 +12,7 @@ from tests.support import brokers
 from tests.support.cluster import Cluster
 from tests.support.inventory import hostvars
 from tests.support.keys import Keys
-from tests.support.kills import Sequences
+from tests.support.kills import Sequences, inside_procedure
 from tests.support.load import Figures, Load, daemons_of
 from tests.support.playbook import ROOT
 from tests.support.remote import Operator, Storage
@@ -20,13 +20,9 @@ from tests.support.services import process
 
 # Seconds. The shards of a dead node are unavailable for 24.5 s; the rest is for a busy machine.
 OUT = 60
-LEAVING = {
-    "stopped, with its shards on their way": ["Record the downtime", "Apply HoraeDB's desired state", "changed: [db4]"],
-    "half removed": ["TASK [Remove the proxy]"],
-}
 
 
-def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storage, cluster: Cluster, inventory: Path) -> None:
+def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storage, cluster: Cluster, inventory: Path, on) -> None:
     """Breaks when a new node gets no shard, when a node is removed with shards on it, or when a row is lost.
     Rows are lost if a shard returns to a process that gave it away: plugins/module_utils/health/moved_shards.py.
     """
@@ -43,7 +39,8 @@ def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storag
         assert joined.rc == 0, joined.output
         assert wider.problem() is None and "db4" in wider.view().values()
     with load.phase("`remove_node.yml`, the fourth data node, killed twice") as leaves:
-        killer = Sequences(LEAVING)
+        stopped = inside_procedure(on("db4"), "db4", "stopped")
+        killer = Sequences({"stopped, with its shard locks": stopped, "half removed": ["TASK [Remove the proxy]"]})
         while killer.left:
             dead = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml", watch=killer.watch())
             assert dead.rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)

@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container as service_container
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import FURTHER
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import ACCOUNT_MARK, FURTHER
 
 SANDBOX = (
     "NoNewPrivileges=yes",
@@ -128,8 +128,7 @@ def host_files(name: str, user: str, data_dirs: Sequence[str], log_dir: str) -> 
     return [
         {
             "path": "/etc/sysusers.d/%s.conf" % name,
-            # destroy.yml recognises accounts of this collection by this comment.
-            "content": 'u %s - "%s (created by horaedb.cluster)" %s\n' % (user, name, home),
+            "content": 'u %s - "%s %s" %s\n' % (user, name, ACCOUNT_MARK, home),
             "mode": "0644",
             "apply": "sysusers",
         },

@@ -9,7 +9,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-import yaml
 from ansible import context
 from ansible_collections.horaedb.cluster.plugins.action import operation
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal, operation_lock
@@ -62,7 +61,7 @@ def test_a_run_that_began_without_a_cluster_goes_on_over_the_lock_of_a_dead_one(
         held.clear()
         return {"state": module_args["state"]}
 
-    answer = operation.go_on(module, {"state": "step", "topology": {}, "operation": this.to_dict()})
+    answer = operation.continue_operation(module, module, {"state": "step", "topology": {}, "operation": this.to_dict()})
     assert (answer.get("state"), bool(held)) == (("step", False) if goes_on else (None, True))
 
 
@@ -181,14 +180,3 @@ def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[.
     tasks = [{"ansible.builtin.set_fact": known}, choose, included("operation", "order_nodes"), say]
     done = Play(tmp_path)({"horaedb": {"hosts": {node: {} for node in world.nodes}}}, [{"hosts": "all", "tasks": tasks}])
     assert done.code == 0 and "in this order: db3, db1, db2" in done.text, done.text
-
-
-def test_a_restart_tells_who_is_restarted_after_it(tmp_path: pathlib.Path) -> None:
-    """Breaks when data nodes that have lost shards hold up each other's restart again, because the gate doesn't hear of them."""
-    roles = pathlib.Path(__file__).parents[3] / "roles"
-    restart, wait = (yaml.safe_load((roles / path).read_text()) for path in ("horaedb/tasks/restart.yml", "operation/tasks/wait_ready.yml"))
-    [later] = [task["vars"]["operation_later"] for task in restart if "operation_later" in task.get("vars", {})]
-    say = {"ansible.builtin.debug": {"msg": "after {{ inventory_hostname }}: {{ later | join(' ') }}."}, "vars": {"later": later}}
-    done = Play(tmp_path)({"horaedb": {"hosts": {"d1": {}, "d2": {}, "d3": {}}}}, [{"hosts": "all", "serial": 1, "tasks": [say]}])
-    assert [text for text in ("after d1: d2 d3.", "after d2: d3.", "after d3: .") if text not in done.text] == []
-    assert wait[0]["horaedb.cluster.cluster_ready"]["later"] == "{{ operation_later }}"

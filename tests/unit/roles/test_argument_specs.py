@@ -93,6 +93,7 @@ def test_every_option_is_used(role: str) -> None:
     """By the role, by the model that reads the inventory, or as the value of a key."""
     files = [path for path in (ROOT / "roles" / role).rglob("*") if path.parent.name in ("tasks", "vars", "templates")]
     files.append(ROOT / "plugins" / "plugin_utils" / "inventory" / "cluster_model.py")
+    files.append(ROOT / "plugins" / "plugin_utils" / "operation" / "run_state.py")
     # The schemas name a variable for what a build may have; every version is read as `<role>_version`.
     files += (ROOT / "plugins" / "plugin_utils" / "schema" / "versions").glob("*.yml")
     used = "\n".join(path.read_text(encoding="utf-8") for path in files)

@@ -17,7 +17,7 @@ def rendered() -> str:
     environment = Environment(trim_blocks=True, keep_trailing_newline=True)
     environment.filters["from_json"] = json.loads
     topology = json.dumps(good().to_dict())
-    return environment.from_string(TEMPLATE.read_text()).render(meta_proxy_port=12379, __meta_proxy_topology=topology)
+    return environment.from_string(TEMPLATE.read_text()).render(meta_proxy_port=12379, lookup=lambda *_terms: topology)
 
 
 def test_each_section_has_a_name_of_its_own() -> None:

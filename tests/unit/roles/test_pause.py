@@ -18,7 +18,7 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 HOSTS = ("one", "two")
 VARIABLES = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-QUESTION = "Enter: go on with two. Ctrl+C and A: stop here"
+QUESTION = "Enter: continue with two. Ctrl+C and A: stop here"
 
 
 def tasks(folder: pathlib.Path) -> list[dict[str, object]]:

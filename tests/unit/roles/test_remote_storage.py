@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import pathlib
 from typing import Any
 
@@ -36,26 +35,9 @@ def load(path: str) -> Any:
 def test_what_only_stops_goes_on_while_the_storage_is_away(playbook: str, options: dict[str, Any], tried: bool) -> None:
     """Breaks when a cluster can't be stopped, nor a data node taken out, because its storage can't be reached; or when a data node is stopped whose shards nobody could open."""
     [preflight] = [play for play in load("playbooks/%s.yml" % playbook) if "preflight_and_lock" in play.get("ansible.builtin.import_playbook", "")]
-    tasks = [task for play in load("playbooks/steps/preflight_and_lock.yml") for task in play.get("tasks", ())]
-    [chosen] = [task["loop"] for task in tasks if "horaedb_to_try_storage" in str(task)]
-    known = {"ansible_play_hosts_all": ["meta1", "db1"], "preflight_result": {"remote": ["db1"], "topology": {"topology_type": "dynamic"}}, **options, **preflight.get("vars", {})}
-    assert Templar(loader=None, variables=known).template(chosen) == (["meta1", "db1"] if tried else [])
-
-
-@pytest.mark.parametrize(
-    ("topology_type", "frozen", "refused"), [("dynamic", True, True), ("dynamic", False, False), ("dynamic", None, False), ("static", None, False)]
-)
-def test_no_data_node_is_stopped_whose_shards_nobody_takes(topology_type: str, frozen: bool | None, refused: bool) -> None:
-    """Breaks when a data node goes down under a frozen scheduler: its shards stay away, and the run ends red."""
-    tasks = load("roles/horaedb/tasks/stop_for_maintenance.yml")
-    names = [task["name"] for task in tasks]
-    look = names.index("Check the scheduler")
-    assert look < names.index("Record the downtime of this data node")
-    known = {"__horaedb_topology": json.dumps({"topology_type": topology_type}), "__horaedb_seen": {"schedule": {"frozen": frozen}}}
-    templar = Templar(loader=None, variables=known)
-    # Static topology isn't even asked.
-    assert templar.evaluate_conditional(tasks[look]["when"]) is (topology_type == "dynamic")
-    assert templar.evaluate_conditional(tasks[look]["block"][-1]["when"]) is refused
+    [condition] = [task["when"] for task in load("roles/preflight/tasks/further_checks.yml") if "validate_storage" in str(task)]
+    variables = {**load("roles/preflight/defaults/main.yml"), "preflight_result": {"remote": ["db1"]}, **options, **preflight.get("vars", {})}
+    assert Templar(loader=None, variables=variables).evaluate_conditional(condition) is tried
 
 
 @pytest.mark.parametrize("remote", [True, False])

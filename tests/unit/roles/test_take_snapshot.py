@@ -58,7 +58,7 @@ def run(tmp_path: pathlib.Path, program: str, keep: int, method: str = "binary")
         horaemeta_snapshot_keep=keep,
         horaemeta_snapshot_textfile_dir=str(tmp_path),
         inventory_hostname="meta1",
-        __horaemeta_topology='{"cluster": "defaultCluster"}',
+        preflight_result={"topology": {"cluster": "defaultCluster"}},
     )
     return subprocess.run(["/bin/sh", "-c", script.replace(UNIT, str(unit))], capture_output=True, text=True, timeout=30, check=False)
 

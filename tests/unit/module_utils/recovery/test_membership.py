@@ -89,6 +89,6 @@ def test_the_others_are_told_a_new_address_of_the_member_that_it_is(world: World
     membership = Membership(replace(world.topology, members=moved), "meta2", 1)
     if not runs:
         world.members["meta2"].stop()
-    assert not membership.told()
-    membership.tell()
+    assert not membership.has_current_address()
+    membership.update_address()
     assert told == [(world.members["meta2"].id, "http://192.0.2.99:2380")]

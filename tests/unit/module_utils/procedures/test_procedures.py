@@ -1,0 +1,184 @@
+"""The order and the guards of the procedures. The cluster is a fake, and systemd is a list of requests. The scenarios run them on hosts."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.horaedb.cluster.plugins.module_utils.health import moved_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime
+from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import shard_schedule
+from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
+from ansible_collections.horaedb.cluster.plugins.modules.procedure import run
+
+ROLES = ("horaemeta", "horaedb", "meta_proxy")
+
+
+class Machine:
+    def __init__(self):
+        self.requests, self.commands, self.options = [], [], {}
+        self.is_orphan, self.failing, self.passwd = False, "", ""
+
+    def orphaned(self):
+        return self.is_orphan
+
+    def run(self, command):
+        self.commands.append(command[0])
+        return Ran(0, self.passwd, "")
+
+    def apply(self, options, *_more):
+        self.requests.append("%s %s" % (options["name"], options["state"]))
+        self.options = options
+        return {"changed": True, "restarted": True, "failed": options["name"] == self.failing, "msg": "", "kind": "daemon.rolled_back"}
+
+
+@pytest.fixture
+def on_db1(monkeypatch, tmp_path):
+    monkeypatch.setattr(service, "run", Machine.apply)
+    monkeypatch.setattr(service, "activate", Machine.apply)
+    monkeypatch.setattr(verify, "STABLE", 1)
+
+    def make(world, **changes):
+        directories = {role + kind: str(tmp_path) for role in ROLES for kind in ("_install_dir", "_log_dir")}
+        first, *others = world.topology.nodes
+        topology = replace(world.topology, nodes=(replace(first, directories=directories, **changes), *others))
+        limits = dict.fromkeys(ROLES, {"ready_timeout": 1, "stop_timeout": 1, "keep_generations": 3})
+        return Context(topology, "db1", Machine(), limits=limits, wait_timeout=0.1, play_hosts=["db1"])
+
+    return make
+
+
+def test_a_data_node_returns_with_its_shards_and_is_protected_meanwhile(world, on_db1):
+    context = on_db1(world)
+    assert run(context, "restart_data_node", {}) == {}
+    assert context.machine.requests == ["horaedb restarted"]
+    assert context.machine.options["ready"]["expect"] == sorted(world.nodes["db1"].shards)
+    assert context.machine.options["protection"]["silent_after"] == 4
+
+
+@pytest.mark.parametrize("procedure", ["restart_data_node", "take_data_node_out"])
+@pytest.mark.parametrize("kind", ["cluster.not_ready", "procedure.orphaned"])
+def test_nothing_stops_beside_a_dead_node_or_without_a_controller(world, on_db1, procedure, kind):
+    context = on_db1(world)
+    context.machine.is_orphan = kind == "procedure.orphaned"
+    if kind == "cluster.not_ready":
+        world.nodes["db2"].stop()
+    assert run(context, procedure, {})["kind"] == kind
+    assert context.machine.requests == [] and downtime.noted(world.topology, "db1") is None
+
+
+def test_a_restart_does_not_wait_for_shards_that_a_later_restart_brings_back(world, on_db1, monkeypatch):
+    monkeypatch.setattr(verify, "OPENS", -3600)
+    world.nodes["db2"].shards.clear()
+    assert run(replace(on_db1(world), play_hosts=["db1", "db2"]), "restart_data_node", {}) == {}
+    assert run(replace(on_db1(world), play_hosts=["db2", "db1"]), "restart_data_node", {})["kind"] == "cluster.not_ready"
+
+
+@pytest.mark.parametrize(("failing", "last"), [("", "horaedb restarted"), ("horaedb-meta-proxy", "horaedb rerun")])
+def test_the_data_node_is_down_while_the_port_of_its_proxy_changes(world, on_db1, failing, last):
+    context = replace(on_db1(world, former_meta_addr="http://127.0.0.1:1"), daemons={"meta_proxy": {"stale": True}})
+    context.machine.failing = failing
+    assert run(context, "restart_data_node", {}).get("failed", False) is bool(failing)
+    assert context.machine.requests == ["horaedb stopped", "horaedb-meta-proxy restarted", last]
+    assert context.machine.options["force"] is not bool(failing)
+
+
+@pytest.mark.parametrize(
+    ("procedure", "options", "error", "afterwards"),
+    [
+        ("restart_data_node", {"force": True}, "", ["horaedb restarted"]),
+        ("restart_data_node", {"force": True}, "unreachable", ["horaedb rerun"]),
+        ("take_data_node_out", {"disk_lost": True}, "unreachable", []),
+    ],
+)
+def test_the_only_member_restarts_while_the_data_node_is_down(make_world, on_db1, procedure, options, error, afterwards):
+    world = make_world(members=1)
+    first = on_db1(world)
+    progress = json.loads(json.dumps(run(first, procedure, options)["unfinished"]["progress"]))
+    resumed = replace(on_db1(world), progress={**progress, "member_error": error})
+    assert run(resumed, procedure, options).get("msg", "") == error
+    assert (first.machine.requests, resumed.machine.requests) == (["horaedb stopped"], afterwards)
+
+
+@pytest.mark.parametrize(("options", "at_boot"), [({"manual": True}, False), ({"disk_lost": True}, False), ({}, True)])
+def test_a_boot_starts_no_data_node_without_its_disk(world, on_db1, options, at_boot):
+    context = on_db1(world)
+    assert run(context, "take_data_node_out", options) == {}
+    assert context.machine.options["at_boot"] is at_boot and context.machine.options["protection"]
+    assert downtime.noted(world.topology, "db1").by_hand is ("manual" in options)
+
+
+@pytest.mark.parametrize(("frozen", "owners", "kind"), [(True, [], "downtime.frozen"), (None, ["db2"], "downtime.former_owners"), (False, ["db1"], None)])
+def test_a_dynamic_cluster_must_be_able_to_take_the_shards(make_world, on_db1, monkeypatch, frozen, owners, kind):
+    monkeypatch.setattr(shard_schedule, "at_work", lambda *_arguments: {"frozen": frozen})
+    monkeypatch.setattr(moved_shards, "former_owners", lambda *_arguments: owners)
+    context = replace(on_db1(make_world(topology_type="dynamic")), check_mode=True)
+    assert run(context, "take_data_node_out", {}).get("kind") == kind
+    assert bool(context.machine.requests) is (kind is None)
+
+
+@pytest.mark.parametrize(
+    ("state", "archive", "kind"),
+    [("up", "/a", "serves"), ("in a downtime", "/a", "in_downtime"), ("down", "a", "no_copy"), ("down", "/defaultCluster-db2-20260101T1Z.tar", "other_node")],
+)
+def test_a_restore_needs_a_stopped_node_and_its_own_copy(world, on_db1, state, archive, kind):
+    if state == "down":
+        world.nodes["db1"].stop()
+    if state == "in a downtime":
+        downtime.change(world.topology, "db1", downtime.Downtime("2026-01-01T00:00:00Z", "ops"))
+    result = run(on_db1(world), "check_restore", {"archive": archive})
+    assert result["kind"] == "lost_disk." + kind and (state == "down" or "systemctl stop horaedb" in result["msg"])
+
+
+@pytest.mark.parametrize(
+    ("node", "shards", "confirmation", "kind"),
+    [
+        ({}, [], "db1", None),
+        ({}, [], "db2", "lost_disk.unconfirmed"),
+        ({}, [1], "db1", "lost_disk.has_data"),
+        ({"wal": "RocksDB"}, [], "db1", "lost_disk.has_data"),
+        ({"store_dir": "/empty"}, [1], "db1", None),
+        ({"store_dir": "", "wal_dir": ""}, [], "db1", "lost_disk.remote"),
+    ],
+)
+def test_tables_are_only_given_up_on_an_empty_disk(world, on_db1, monkeypatch, node, shards, confirmation, kind):
+    monkeypatch.setattr(disk_shards, "on_disk", lambda _folder: shards)
+    monkeypatch.setattr(NodeTables, "names", lambda _self: ["cpu"])
+    world.nodes["db1"].stop()
+    options = {"host_state": {"node_holds": True, "places": {}}, "confirmation": confirmation}
+    assert run(on_db1(world, **node), "check_loss", options).get("kind") == kind
+
+
+@pytest.mark.parametrize(
+    ("account", "removed"),
+    [
+        ("horaedb (created by horaedb.cluster):/elsewhere:/usr/sbin/nologin", True),
+        ("horaedb:DATA:/usr/sbin/nologin", True),  # created by 0.5.0
+        ("horaedb:/home/horaedb:/usr/sbin/nologin", False),
+        ("horaedb:DATA:/bin/bash", False),
+        (":DATA:/usr/sbin/nologin", False),
+    ],
+)
+def test_other_accounts_are_neither_changed_nor_removed(tmp_path, account, removed):
+    context = Context(SimpleNamespace(), "db1", Machine())
+    context.machine.passwd = "horaedb:x:998:998:" + account.replace("DATA", str(tmp_path))
+    run(context, "create_account", {"user": "horaedb", "home": "/new"})
+    run(context, "remove_data", {"user": "horaedb", "paths": [str(tmp_path)], "confirmed": True})
+    assert context.machine.commands == ["getent", "getent"] + ["userdel"] * removed and bool(context.messages) is not removed
+
+
+@pytest.mark.parametrize(("confirmed", "check_mode", "deleted"), [(True, False, True), (True, True, False), (False, False, False)])
+def test_data_is_deleted_on_request_without_following_links_in_it(tmp_path, confirmed, check_mode, deleted):
+    for folder in ("disk/wal", "foreign/files"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "data").symlink_to("disk")
+    (tmp_path / "disk/link").symlink_to("../foreign")
+    run(Context(SimpleNamespace(), "db1", Machine(), check_mode), "remove_data", {"user": "x", "paths": [str(tmp_path / "data")], "confirmed": confirmed})
+    assert (tmp_path / "foreign/files").exists() and len(list(tmp_path.iterdir())) == (1 if deleted else 3)

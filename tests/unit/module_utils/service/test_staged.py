@@ -1,0 +1,29 @@
+"""A staged generation starts without the options that created it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.run import activate
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+
+from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
+
+RESTART = options(state="restarted", ready=None, binary=None, configs=[], unit=None, files=[], links=[], environment={})
+
+
+@pytest.mark.parametrize(("config", "starts"), [("a = 2\n", True), ("crash\n", False)])
+def test_it_is_started_or_rolled_back(tmp_path, config, starts):
+    host = FakeHost(tmp_path)
+    former = converge(host, options(ready=None))["generation"]
+    staged = converge(host, options(config, state="staged", ready=None))["generation"]
+    assert host.systemd.running == former
+    result = activate(host, RESTART, staged)
+    assert (result["restarted"], result["current"], host.systemd.running) == ((True, staged, staged) if starts else (False, former, former))
+    assert not converge(host, options(config if starts else "a = 1\n", ready=None))["changed"]
+
+
+def test_staging_starts_nothing_and_a_missing_generation_is_refused(tmp_path):
+    host = FakeHost(tmp_path)
+    assert converge(host, options(state="staged", ready=None))["running"] is None
+    with pytest.raises(Refused):
+        activate(host, RESTART, "missing")

@@ -1,0 +1,54 @@
+"""Decisions that follow from the results of earlier tasks."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.run_state import RunState
+
+MEMBERS = [{"host": "meta1", "former_client_port": 0}, {"host": "meta2", "former_client_port": 2379}]
+HOSTS = ["meta1", "meta2", "db1"]
+
+
+def state(endpoint="proxy", hosts=HOSTS, **variables):
+    topology = {"cluster": "one", "meta_endpoint": endpoint, "members": MEMBERS, "nodes": [{"host": "db1"}]}
+    preflight = {"topology": topology, "topology_json": json.dumps(topology), "configurations": {}, "down": ["meta2"], "silent_nodes": []}
+    play = {"ansible_play_hosts_all": hosts, "ansible_play_hosts": hosts, "ansible_check_mode": False}
+    return RunState({"hostvars": {}, "groups": {"horaemeta": HOSTS[:2]}, "preflight_result": preflight, **play, **variables}, lambda value: value)
+
+
+@pytest.mark.parametrize(
+    ("variables", "closing"),
+    [
+        ({}, ["meta2"]),
+        ({"endpoint": "direct"}, ["meta2"]),
+        ({"hosts": HOSTS[:2]}, []),
+        ({"endpoint": "http://lb.example.com:2379"}, []),
+        ({"endpoint": "http://lb.example.com:2379", "horaedb_cluster_close_former_ports": "true"}, ["meta2"]),
+    ],
+)
+def test_a_former_port_stays_open_while_it_may_be_in_use(variables, closing):
+    assert [selected["host"] for selected in state(**variables).restarts()] == closing
+
+
+@pytest.mark.parametrize(
+    ("difference", "before_restart", "before_downtime"),
+    [({}, False, False), ({"generation": "b"}, True, True), ({"running": None}, True, False), ({"stale": True}, True, False), ({"damaged": True}, True, False)],
+)
+def test_only_changes_of_the_process_are_pending(difference, before_restart, before_downtime):
+    result = {"generation": "a", "current": "a", "running": "a", "steps": ["write /etc/logrotate.d/horaedb"], **difference}
+    assert [bool(state(horaedb_result=result, operation_may_be_down=down).pending_changes()) for down in (False, True)] == [before_restart, before_downtime]
+
+
+def test_only_hosts_that_are_down_may_be_excluded():
+    assert state(hosts=["meta1"]).excluded_running_hosts() == ["db1"]
+
+
+@pytest.mark.parametrize(("folder", "base"), [("backups", "/cwd"), ("~/backups", "/user")])
+def test_the_newest_snapshot_is_saved_relative_to_the_operator(monkeypatch, folder, base):
+    monkeypatch.setenv("PWD", "/cwd")
+    monkeypatch.setenv("HOME", "/user")
+    hostvars = {host: {"horaemeta_snapshot": {"snapshot": "/a/1Z.snapshot", "revision": number, "size": 1, "keys": 1}} for number, host in enumerate(HOSTS[:2])}
+    newest = state(hostvars=hostvars, horaedb_cluster_backup_dir=folder).newest_snapshot()
+    assert (newest["host"], newest["dest"]) == ("meta2", base + "/backups/one-1Z")
