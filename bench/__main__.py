@@ -17,7 +17,7 @@ from bench.contenders import Ansible, Contender, Floor, Prometheus, Pyinfra, Rep
 from bench.field import FOLDER, Field
 from bench.report import Record
 from lab import binaries, environment, venvs
-from lab.console import run, say
+from lab.console import announce, run
 from lab.paths import CACHE, ROOT
 from tests.support.meters import measured
 
@@ -42,7 +42,7 @@ def costs(field: Field, contender: Contender, what: str) -> Record:
     if what == "first":
         field.make_bare()
     cost = measured(getattr(contender, what), field.bridge)
-    say(f"{field.size:3} hosts  {contender.name:24} {what:6} {cost.seconds:6.1f} s")
+    announce(f"{field.size:3} hosts  {contender.name:24} {what:6} {cost.seconds:6.1f} s")
     return {"hosts": field.size, "who": contender.name, "what": what, **asdict(cost)}
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Optional
 
 from lab import cleaning, demo, environment, hosts, image, network, recipe, reference, stages, testing
-from lab.console import LabError, complain, say
+from lab.console import LabError, announce, complain
 from lab.model import Lab, parse_hosts
 
 INTERRUPTED = 130
@@ -33,7 +33,7 @@ def _list(_options: argparse.Namespace) -> None:
     for one in hosts.containers():
         state = "running" if one.running else "stopped"
         elsewhere = "" if one.is_ours() else f"  (of {one.checkout})"
-        say(f"{one.lab:24} {one.host:16} {one.address:16} {state:8} {one.kind}{elsewhere}")
+        announce(f"{one.lab:24} {one.host:16} {one.address:16} {state:8} {one.kind}{elsewhere}")
 
 
 def _exec(options: argparse.Namespace) -> None:
@@ -56,11 +56,11 @@ def _cut(options: argparse.Namespace) -> None:
 
 
 def _image(options: argparse.Namespace) -> None:
-    say(image.ensure(options.distro))
+    announce(image.ensure(options.distro))
 
 
 def _setup(options: argparse.Namespace) -> None:
-    say(f"ready; the tools are in {environment.ensure(options.purpose)}")
+    announce(f"ready; the tools are in {environment.ensure(options.purpose)}")
 
 
 def _tool(options: argparse.Namespace) -> None:

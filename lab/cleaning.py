@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from lab import dockerd, engine, hosts, recipe
-from lab.console import say
+from lab.console import announce
 from lab.paths import CACHE, ROOT
 
 MADE_IN_CHECKOUT = ("build", ".mypy_cache", ".ruff_cache", ".pytest_cache", ".hypothesis", ".ansible", "tests/output", "lab/__pycache__")
@@ -23,7 +23,7 @@ def _remove(paths: Iterable[Path]) -> None:
     for path in paths:
         if path.is_dir():
             shutil.rmtree(path)
-            say(f"removed {path}")
+            announce(f"removed {path}")
         else:
             path.unlink(missing_ok=True)
 
@@ -32,7 +32,7 @@ def _remove_images() -> None:
     images = engine.docker("image", "ls", "--format", "{{.Repository}}:{{.Tag}}", recipe.REPOSITORY).split()
     if images:
         engine.docker("image", "rm", *images)
-        say(f"{len(images)} images removed")
+        announce(f"{len(images)} images removed")
 
 
 def _clean_engine() -> list[str]:
@@ -42,7 +42,7 @@ def _clean_engine() -> list[str]:
     others = sorted({one.checkout for one in hosts.containers()})
     if not others:
         _remove_images()
-    say(dockerd.stop_if_started_here())
+    announce(dockerd.stop_if_started_here())
     return others
 
 
@@ -51,11 +51,11 @@ def run() -> None:
     if why is None:
         others = _clean_engine()
     else:
-        say(f"no engine answers ({why}), so no hosts or images were looked for")
+        announce(f"no engine answers ({why}), so no hosts or images were looked for")
         others = []
     _remove(ROOT / name for name in MADE_IN_CHECKOUT)
     if others:
-        say(f"images, environments and tools stay, because labs of {', '.join(others)} use them")
+        announce(f"images, environments and tools stay, because labs of {', '.join(others)} use them")
     else:
         _remove(path for pattern in MADE_IN_CACHE for path in CACHE.glob(pattern))
-    say(LEFT)
+    announce(LEFT)

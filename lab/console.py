@@ -14,7 +14,7 @@ class LabError(Exception):
     """An error message for the user, shown without a traceback."""
 
 
-def say(text: str) -> None:
+def announce(text: str) -> None:
     print(text, flush=True)
 
 

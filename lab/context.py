@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import IO, Optional
 
 from lab import watched
-from lab.console import LabError, run, say
+from lab.console import LabError, announce, run
 from lab.paths import ROOT
 from lab.priority import NICENESS
 
@@ -33,7 +33,7 @@ class Context:
         if self.output:
             print(line, file=self.output, flush=True)
         else:
-            say(line)
+            announce(line)
 
     def exit_code(self, *argv: str, cwd: Path = ROOT, extra: Optional[Mapping[str, str]] = None) -> int:
         self.log(f"$ {' '.join(argv)}")

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from lab import binaries, environment, hosts, recipe
-from lab.console import LabError, say
+from lab.console import LabError, announce
 from lab.model import Host, Lab
 from lab.paths import ROOT
 
@@ -63,7 +63,7 @@ def _is_simulator(address: str) -> bool:
 
 def _play(playbook: Path, bin_folder: Path, variables: Mapping[str, str]) -> None:
     command = [str(bin_folder / "ansible-playbook"), "-i", str(INVENTORY.parent), str(playbook)]
-    say(f"\n$ ansible-playbook -i {INVENTORY.parent.relative_to(ROOT)} {playbook.relative_to(ROOT)}")
+    announce(f"\n$ ansible-playbook -i {INVENTORY.parent.relative_to(ROOT)} {playbook.relative_to(ROOT)}")
     done = subprocess.run(command, cwd=ROOT, env=variables, check=False)
     if done.returncode != 0:
         raise LabError(f"{playbook.relative_to(ROOT)} failed; the hosts are still there: `python3 -m lab list`, and `make demo` goes on from here")
@@ -78,8 +78,8 @@ def run() -> None:
     _play(ROOT / "site.yml", bin_folder, variables)
     _play(ROOT / "playbooks" / "status.yml", bin_folder, variables)
     address = hosts.find(LAB, NODES[0].name).address
-    say("\n" + kind_banner(_is_simulator(address)))
-    say(f"\nReady after {time.monotonic() - started:.0f} s. Try these queries:\n")
-    say("  " + query_command(address, "SHOW TABLES"))
-    say("  " + query_command(address, "SELECT * FROM horaedb_cluster_smoke LIMIT 5"))
-    say("\nA shell on a host: python3 -m lab ssh demo db1      Remove everything: make clean, or only the hosts: python3 -m lab down demo")
+    announce("\n" + kind_banner(_is_simulator(address)))
+    announce(f"\nReady after {time.monotonic() - started:.0f} s. Try these queries:\n")
+    announce("  " + query_command(address, "SHOW TABLES"))
+    announce("  " + query_command(address, "SELECT * FROM horaedb_cluster_smoke LIMIT 5"))
+    announce("\nA shell on a host: python3 -m lab ssh demo db1      Remove everything: make clean, or only the hosts: python3 -m lab down demo")

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Optional
 
 from lab import engine, packages, recipe
-from lab.console import LabError, run, say, wait_until
+from lab.console import LabError, announce, run, wait_until
 from lab.paths import CACHE, locked, write_atomically
 
 PID_FILE = CACHE / "dockerd.pid"
@@ -54,10 +54,10 @@ def _storage() -> list[str]:
 
 def _start() -> None:
     if SYSTEMD_RUNS.is_dir():
-        say("starting the docker service")
+        announce("starting the docker service")
         run(["systemctl", "start", "docker"])
     else:
-        say(f"starting dockerd, as no service manager runs here; its log is {LOG}")
+        announce(f"starting dockerd, as no service manager runs here; its log is {LOG}")
         with LOG.open("ab") as log:
             process = subprocess.Popen(["dockerd", *_storage()], stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
         write_atomically(PID_FILE, _identity(process.pid) or "")

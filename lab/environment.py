@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from lab import cores, dockerd, image, kafka, packages, recipe, venvs
-from lab.console import LabError, run, say
+from lab.console import LabError, announce, run
 from lab.paths import CACHE, ROOT, TOOLS, TOOLS_BIN, locked
 
 REQUIREMENTS = {"demo": ROOT / "requirements.txt", "test": ROOT / "requirements-test.txt"}
@@ -54,7 +54,7 @@ def wheels_path(distro: str) -> Path:
 
 def _make_wheels(distro: str) -> None:
     target = wheels_path(distro)
-    say(f"fetching Ansible's wheels for Python {PYTHONS[distro]} into {target}, for a host without a network")
+    announce(f"fetching Ansible's wheels for Python {PYTHONS[distro]} into {target}, for a host without a network")
     pip = venvs.pip(venv_path("test"))
     with tempfile.TemporaryDirectory(prefix="wheels-", dir=CACHE) as folder:
         pins = Path(folder) / "constraints"
@@ -73,7 +73,7 @@ def _fetch_tools(tool: str) -> None:
     reason, wanted = TOOL_PACKAGES[tool]
     if shutil.which("apt-get") is None or shutil.which("dpkg") is None:
         raise LabError(f"the tests need {' and '.join(wanted.values())}: put them on PATH")
-    say(f"unpacking {' and '.join(wanted)} into {TOOLS}, {reason}; nothing of it is installed on this machine")
+    announce(f"unpacking {' and '.join(wanted)} into {TOOLS}, {reason}; nothing of it is installed on this machine")
     with tempfile.TemporaryDirectory(prefix="tools-", dir=CACHE) as folder:
         download = ["apt-get", "download", "--quiet", *wanted]
         # apt downloads as an unprivileged user, who can't write to a private folder.

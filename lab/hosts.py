@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from lab import engine, image, inventory, keys, network
-from lab.console import LabError, run, say, wait_until
+from lab.console import LabError, announce, run, wait_until
 from lab.model import Host, Lab, free_addresses
 from lab.paths import CHECKOUT_TAG, LABS, ROOT, locked, write_atomically
 
@@ -130,7 +130,7 @@ def allow_inotify(hosts: int, limit_file: Path = INOTIFY_LIMIT) -> None:
         return
     if os.geteuid() != 0:
         raise LabError(f"{hosts} hosts need more inotify instances; type: sudo sysctl fs.inotify.max_user_instances={wanted * 2}")
-    say(f"raising fs.inotify.max_user_instances from {limit_file.read_text().strip()} to {wanted * 2}, for {hosts} hosts")
+    announce(f"raising fs.inotify.max_user_instances from {limit_file.read_text().strip()} to {wanted * 2}, for {hosts} hosts")
     limit_file.write_text(str(wanted * 2))
 
 
@@ -192,7 +192,7 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
     write_atomically(target, inventory.render(hosts, addresses, lab.folder / "id_ed25519", known_hosts, private_users))
     write_atomically(lab.folder / "lab.json", json.dumps({"inventory": str(target)}))
     made = len(hosts) - len(kept)
-    say(f"lab {lab.name}: {len(hosts)} hosts up in {time.monotonic() - started:.1f} s ({made} created), inventory {target}")
+    announce(f"lab {lab.name}: {len(hosts)} hosts up in {time.monotonic() - started:.1f} s ({made} created), inventory {target}")
     return target
 
 
@@ -222,7 +222,7 @@ def down(lab: Lab) -> None:
             Path(json.loads(notes.read_text())["inventory"]).unlink(missing_ok=True)
         if lab.folder.exists():
             shutil.rmtree(lab.folder)
-    say(f"lab {lab.name}: removed, {len(hosts)} hosts")
+    announce(f"lab {lab.name}: removed, {len(hosts)} hosts")
 
 
 def find(lab: Lab, host: str) -> Container:

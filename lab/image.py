@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 from lab import apt, engine, recipe
-from lab.console import LabError, run, say
+from lab.console import LabError, announce, run
 from lab.paths import CACHE, locked
 
 BUILD_TIMEOUT = 600
@@ -32,7 +32,7 @@ def _build(distro: str) -> None:
     if shutil.which("mmdebstrap") is None:
         raise LabError("mmdebstrap is not installed; type: python3 -m lab setup")
     started = time.monotonic()
-    say(f"making image {recipe.tag(distro)} from Debian packages (about half a minute, once)")
+    announce(f"making image {recipe.tag(distro)} from Debian packages (about half a minute, once)")
     with tempfile.TemporaryDirectory(prefix="image-", dir=CACHE) as folder:
         tarball = Path(folder) / "root.tar"
         argv, sources = build_command(distro, tarball, apt.sources_for(distro))
@@ -41,7 +41,7 @@ def _build(distro: str) -> None:
             raise LabError(f"mmdebstrap could not make a {distro}:\n{done.stderr[-3000:].strip()}")
         changes = ['--change=CMD ["/sbin/init"]', "--change=ENV container=docker"]
         engine.docker("import", *changes, str(tarball), recipe.tag(distro), timeout=BUILD_TIMEOUT)
-    say(f"image {recipe.tag(distro)} made in {time.monotonic() - started:.0f} s")
+    announce(f"image {recipe.tag(distro)} made in {time.monotonic() - started:.0f} s")
 
 
 def ensure(distro: str) -> str:

@@ -7,7 +7,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from lab.console import LabError, run, say
+from lab.console import LabError, announce, run
 from lab.paths import CACHE, locked
 
 VERSION = "4.3.1"
@@ -39,18 +39,18 @@ def ensure() -> None:
     if can_run():
         return
     if not _has_java() or shutil.which("mvn") is None:
-        say(f"no real Kafka on this machine, which needs java ({OLDEST_JAVA} or newer) and mvn: the tests take a double of it")
+        announce(f"no real Kafka on this machine, which needs java ({OLDEST_JAVA} or newer) and mvn: the tests take a double of it")
         return
     with locked("kafka"):
         if not JARS.is_dir():
             try:
                 _fetch(JARS)
             except LabError as error:
-                say(f"no real Kafka, because its jars can't be fetched; the tests take a double of it. {error}")
+                announce(f"no real Kafka, because its jars can't be fetched; the tests take a double of it. {error}")
 
 
 def _fetch(target: Path) -> None:
-    say(f"fetching Kafka {VERSION} into {target}, for the tests of storage")
+    announce(f"fetching Kafka {VERSION} into {target}, for the tests of storage")
     with tempfile.TemporaryDirectory(prefix="kafka-", dir=CACHE) as folder:
         (Path(folder) / "pom.xml").write_text(POM)
         command = ["mvn", "--quiet", "--batch-mode", "dependency:copy-dependencies", f"-DoutputDirectory={folder}/jars"]

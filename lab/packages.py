@@ -6,7 +6,7 @@ import os
 import shutil
 from collections.abc import Mapping
 
-from lab.console import LabError, run, say
+from lab.console import LabError, announce, run
 
 INSTALL_TIMEOUT = 900
 QUIET = {"DEBIAN_FRONTEND": "noninteractive"}
@@ -26,6 +26,6 @@ def install(reasons: Mapping[str, str]) -> None:
         raise LabError(f"missing on this machine; install them with its own package manager (the names are Debian's):\n{listed}")
     if os.geteuid() != 0:
         raise LabError(f"missing on this machine:\n{listed}\ntype: sudo {command}")
-    say(f"installing Debian packages:\n{listed}")
+    announce(f"installing Debian packages:\n{listed}")
     refresh()
     run(command.split(), timeout=INSTALL_TIMEOUT, env={**os.environ, **QUIET})

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 
 from lab import environment
-from lab.console import LabError, say
+from lab.console import LabError, announce
 from lab.paths import ROOT
 
 TARGET = ROOT / "build" / "docs"
@@ -30,4 +30,4 @@ def run() -> None:
     ]
     if any(codes):
         raise LabError("the documentation has the findings above")
-    say(f"written: {TARGET}")
+    announce(f"written: {TARGET}")

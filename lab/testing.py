@@ -17,7 +17,7 @@ from types import FrameType
 from typing import IO, Optional
 
 from lab import binaries, engine, environment, hosts, load, priority, reports, stages, watched
-from lab.console import LabError, say
+from lab.console import LabError, announce
 from lab.context import Context
 from lab.paths import ROOT
 
@@ -85,15 +85,15 @@ def _run_buffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) 
         outcome = _run(stage, bin_folder, total_deadline, output)
         output.seek(0)
         text = output.read()
-    say(f"\n=== {stage.name}\n{text}=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
+    announce(f"\n=== {stage.name}\n{text}=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
     explained = not outcome.problem or outcome.unsteady or (outcome.counts and outcome.counts.failed)
     return outcome if explained else replace(outcome, last_words=reports.last_words(text))
 
 
 def _run_unbuffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
-    say(f"\n=== {stage.name}")
+    announce(f"\n=== {stage.name}")
     outcome = _run(stage, bin_folder, total_deadline)
-    say(f"=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
+    announce(f"=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
     return outcome
 
 
@@ -135,7 +135,7 @@ def _in_lanes(
     measuring = Queue([stage for stage in chosen if not stage.beside], deadline)
     others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, bool(stage.min_seconds_left), not stage.long)), deadline)
     outcomes: list[reports.Outcome] = []
-    say(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in chosen)}")
+    announce(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in chosen)}")
 
     def over() -> bool:
         return watched.stopped.is_set() or not keep_going and any(outcome.problem for outcome in outcomes)
@@ -192,7 +192,7 @@ def run(wanted: Sequence[str], keep_going: bool, minutes: Optional[int] = None, 
     else:
         outcomes += [_run_unbuffered(stage, bin_folder, deadline) for stage in chosen]
     done = {outcome.stage for outcome in outcomes}
-    say("\n" + reports.table(outcomes, {**unable, **{stage.name: omitted.get(stage.name, "") for stage in chosen if stage.name not in done}}))
-    say(reports.closing_line(outcomes, len(omitted) + len(unable)))
+    announce("\n" + reports.table(outcomes, {**unable, **{stage.name: omitted.get(stage.name, "") for stage in chosen if stage.name not in done}}))
+    announce(reports.closing_line(outcomes, len(omitted) + len(unable)))
     sys.stdout.flush()
     return 1 if any(outcome.problem for outcome in outcomes) else 0

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Optional
 
-from lab.console import run, say
+from lab.console import announce, run
 from lab.paths import CACHE, locked
 
 NEWEST_MINOR = 14
@@ -69,7 +69,7 @@ def ensure(venv: Path, python: str, requirements: Path, *more: str) -> None:
     with locked(venv.name):
         if is_complete(venv):
             return
-        say(f"installing {', '.join((f'what {requirements.name} lists', *more))} into {venv}")
+        announce(f"installing {', '.join((f'what {requirements.name} lists', *more))} into {venv}")
         if venv.exists():
             shutil.rmtree(venv)
         run([python, "-m", "venv", str(venv)])

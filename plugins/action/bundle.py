@@ -17,7 +17,13 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import FETCHING, fetching_of, on_controller, told, wanted
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import (
+    FETCHING,
+    fetching_of,
+    on_controller,
+    os_errors_as_refused,
+    wanted,
+)
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import named
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.bundle import archive, parts
@@ -53,7 +59,7 @@ class ActionModule(ActionBase):
             raise Refused("python_version: %r is not the version of a Python, such as 3.11." % python)
         root = ROLES.parent
         requirements = root / "requirements.txt"
-        with told():
+        with os_errors_as_refused():
             sources = {role: self._source(read, role) for role in ("horaemeta", "horaedb")}
             programs = {role: source.local() for role, source in sources.items()}
             with tempfile.TemporaryDirectory(prefix="horaedb-bundle-") as name:

@@ -18,7 +18,12 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import opt
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import INSTALLING
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import FETCHING, fetching_of, on_controller, told
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import (
+    FETCHING,
+    fetching_of,
+    on_controller,
+    os_errors_as_refused,
+)
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, Fetching, source_of
@@ -35,7 +40,7 @@ MODULE = "horaedb.cluster.daemon"
 def _hinting(args: Dict[str, Any]) -> Iterator[None]:
     """Add the task's hint to errors about a binary or an image. It names the variables behind the options."""
     try:
-        with told():
+        with os_errors_as_refused():
             yield
     except Refused as refused:
         raise Refused(" ".join(filter(None, [str(refused), (args.get("binary") or args["image"]).get("hint")]))) from None

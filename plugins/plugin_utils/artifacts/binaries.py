@@ -65,7 +65,7 @@ def on_controller(src: str, find_needle: FindNeedle) -> str:
 
 
 @contextlib.contextmanager
-def told() -> Iterator[None]:
+def os_errors_as_refused() -> Iterator[None]:
     """Convert an OSError on the controller to Refused."""
     try:
         yield

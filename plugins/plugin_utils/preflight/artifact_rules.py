@@ -21,7 +21,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries
     FindNeedle,
     fetching_of,
     on_controller,
-    told,
+    os_errors_as_refused,
     wanted,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import host_image, named, packages_of
@@ -56,7 +56,7 @@ def problems(
         for text, users in wanted(read, role, hosts).items():
             binary = json.loads(text)
             try:
-                with told():
+                with os_errors_as_refused():
                     path, remarks = _program(role, binary, find_needle, fetching_of(read.of(users[0], FETCHING)))
             except Refused as refused:
                 findings += refused_binary(role, users, refused)

@@ -191,7 +191,7 @@ def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.
             # The other lane has to be at work when this one looks what is left.
             threading.Timer(0.5, ended.set).start()
 
-    bench.setattr(testing, "say", shown)
+    bench.setattr(testing, "announce", shown)
     chosen = [Stage("a", fails_first, 30), Stage("b", goes_on, 30, beside=True), Stage("c", passes, 30, beside=True), Stage("d", passes, 30)]
     bench.setattr(stages, "every_stage", lambda: chosen)
     assert testing.run([], False) == 1
