@@ -44,7 +44,7 @@ TYPED = [
     ),
     "plugins/plugin_utils/inventory/cluster_model.py",
     "plugins/plugin_utils/inventory/paths.py",
-    *(str(path.relative_to(ROOT)) for path in ROOT.glob("plugins/plugin_utils/operation/selection.py")),
+    "plugins/plugin_utils/operation/run_state.py",
     *(
         f"plugins/plugin_utils/preflight/{name}.py"
         for name in ("topology_rules", "placement_rules", "live_rules", "running_rules", "storage_rules", "run_rules", "inputs", "option_values", "host_script", "host_state", "host_rules")

@@ -8,9 +8,9 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import moved_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import lost_disk
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime
-from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import shard_schedule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service
@@ -150,10 +150,10 @@ def test_a_restore_needs_a_stopped_node_and_its_own_copy(world, on_db1, state, a
 )
 def test_tables_are_only_given_up_on_an_empty_disk(world, on_db1, monkeypatch, node, shards, confirmation, kind):
     monkeypatch.setattr(disk_shards, "on_disk", lambda _folder: shards)
-    monkeypatch.setattr(NodeTables, "names", lambda _self: ["cpu"])
+    monkeypatch.setattr(lost_disk, "NodeTables", lambda *_arguments: SimpleNamespace(names=list))
     world.nodes["db1"].stop()
     options = {"host_state": {"node_holds": True, "places": {}}, "confirmation": confirmation}
-    assert run(on_db1(world, **node), "check_loss", options).get("kind") == kind
+    assert run(on_db1(world, **{"store_dir": "/data", "wal_dir": "/data", **node}), "check_loss", options).get("kind") == kind
 
 
 @pytest.mark.parametrize(

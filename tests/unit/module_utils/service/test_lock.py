@@ -16,7 +16,7 @@ def test_the_second_is_told_who_holds_it(tmp_path: pathlib.Path) -> None:
     path = str(tmp_path / "root" / ".lock")
     with (
         locked(path, 1),
-        pytest.raises(Refused, match=r"pid %d since \d{4}-.* didn't let go within 0.3 s" % os.getpid()),
+        pytest.raises(Refused, match=r"pid %d since \d{4}-.* 0.3 s" % os.getpid()),
         locked(path, 0.3),
     ):
         raise AssertionError

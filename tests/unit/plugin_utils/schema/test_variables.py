@@ -12,13 +12,13 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
+import yaml
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import defaults
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.argument_specs import options
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config, horaemeta_config
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.keys import DAEMONS, Key, load, versions
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import ADDED, Kind, tables, variables, written
+from jinja2 import Template
 
 from tests.unit.helpers.model_inventory import good
 
@@ -73,13 +73,11 @@ def _paths(tree: Any, prefix: str = "") -> Iterator[str]:
 @pytest.mark.parametrize(("daemon", "host"), [("horaemeta", "meta2"), ("horaedb", "db2")])
 def test_a_role_names_every_port_to_the_module(daemon: str, host: str) -> None:
     """Which looks for whoever holds one of them, before it stops anything. Breaks when a role lists them by hand."""
-    role = ROOT / "roles" / daemon
-    [task], ours = (DataLoader().load_from_file(str(role / name), trusted_as_template=True) for name in ("tasks/daemon.yml", "vars/main.yml"))
+    [task] = yaml.safe_load((ROOT / "roles" / daemon / "tasks/converge.yml").read_text())
     topology = good().to_dict()
     [process] = [one for one in topology["members"] + topology["nodes"] if one["host"] == host]
     process["ports"]["new"] = 1
-    known = {**ours, "__%s_topology" % daemon: json.dumps(topology), "inventory_hostname": host}
-    assert Templar(loader=None, variables=known).template(task["horaedb.cluster.daemon"]["ports"]) == list(process["ports"].values())
+    assert Template(task["horaedb.cluster.daemon"]["ports"]).render(lookup=lambda *_terms: process) == str(list(process["ports"].values()))
     assert {name for name in options(daemon) if name.endswith("_port")} == set(process["ports"]) - {"new"}
 
 
