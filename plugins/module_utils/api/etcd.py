@@ -12,10 +12,10 @@ from __future__ import annotations
 import base64
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Dict, Iterable, Optional, Tuple, TypeVar
+from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple, TypeVar
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client, Daemon, Unreachable, understood
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Place, Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import AnyPlace, CallFailed, Client, Daemon, Unreachable, understood
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
 
 Read = TypeVar("Read")
 Done = TypeVar("Done")
@@ -91,7 +91,7 @@ class Stored:
 class Etcd:
     """The etcd of one member. Every method raises http.CallFailed if it gets no valid answer."""
 
-    def __init__(self, place: Place, client: Client) -> None:
+    def __init__(self, place: AnyPlace, client: Client) -> None:
         self._daemon = Daemon(place, client)
 
     @property
@@ -141,9 +141,15 @@ class Etcd:
     def get(self, key: str) -> Optional[Stored]:
         return self._request("/v3/kv/range", {"key": _base64(key)}, _first)
 
-    def range(self, prefix: str) -> Dict[str, Stored]:
-        """Return all keys that begin with `prefix`, in their order."""
-        return self._request("/v3/kv/range", {"key": _base64(prefix), "range_end": _base64(_after(prefix))}, _all)
+    def get_many(self, *keys: str) -> List[Optional[Stored]]:
+        """Read several keys with one request."""
+        body = {"success": [{"request_range": {"key": _base64(key)}} for key in keys]}
+        return self._request("/v3/kv/txn", body, lambda answer: [_first(response["response_range"]) for response in answer["responses"]])
+
+    def range(self, prefix: str, by_creation: bool = False) -> Dict[str, Stored]:
+        """Return all keys that begin with `prefix`, sorted by name or by the time of their creation."""
+        order = {"sort_target": "CREATE", "sort_order": "ASCEND"} if by_creation else {}
+        return self._request("/v3/kv/range", {"key": _base64(prefix), "range_end": _base64(_after(prefix)), **order}, _all)
 
     def between(self, first: str, last: str) -> Dict[str, Stored]:
         """Return all keys from `first` to `last`, both included, in their order."""
@@ -151,6 +157,12 @@ class Etcd:
 
     def put(self, key: str, value: str, lease: int = 0) -> None:
         self._request("/v3/kv/put", {"key": _base64(key), "value": _base64(value), "lease": str(lease)}, lambda answer: answer["header"])
+
+    def put_and_delete(self, key: str, value: str, obsolete_keys: Iterable[str]) -> None:
+        """Write a key and delete other keys in one transaction."""
+        steps = [{"request_put": {"key": _base64(key), "value": _base64(value)}}]
+        steps += [{"request_delete_range": {"key": _base64(obsolete)}} for obsolete in obsolete_keys]
+        self._request("/v3/kv/txn", {"success": steps}, lambda answer: answer["header"])
 
     def replace(self, key: str, value: str, revision: int, lease: int = 0) -> bool:
         """Write the value if `revision` was the key's last change (0: if the key doesn't exist). Return False otherwise."""

@@ -8,14 +8,13 @@ from __future__ import annotations
 
 from typing import Dict
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, Client, Daemon, understood
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, AnyPlace, Client, Daemon, understood
 
 
 class HoraeDB:
     """One data node. Every method raises http.CallFailed if it gets no valid answer."""
 
-    def __init__(self, place: Place, client: Client) -> None:
+    def __init__(self, place: AnyPlace, client: Client) -> None:
         self._daemon = Daemon(place, client)
 
     @property
@@ -31,7 +30,7 @@ class HoraeDB:
     def shards(self) -> Dict[int, str]:
         """Return shard -> status, as reported by the data node."""
         answer = self._daemon.call("GET", "/debug/shards")
-        return understood(answer.url, answer.json(), lambda entries: {int(one["id"]): str(one["status"]) for one in entries})
+        return understood(answer.url, answer.json(), lambda entries: {int(entry["id"]): str(entry["status"]) for entry in entries})
 
     def sql(self, statement: str) -> Answer:
         """Execute a statement and return the answer, whatever its status. Raises only Unreachable."""

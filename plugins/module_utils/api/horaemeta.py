@@ -13,8 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, Callable, Dict, Mapping, Sequence, Tuple, TypeVar
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import BadAnswer, Client, Daemon, error_text, understood
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import AnyPlace, BadAnswer, Client, Daemon, error_text, understood
 
 Read = TypeVar("Read")
 
@@ -54,7 +53,7 @@ class TableEntry:
 class HoraeMeta:
     """One member. Every method raises http.CallFailed if it gets no valid answer."""
 
-    def __init__(self, place: Place, client: Client) -> None:
+    def __init__(self, place: AnyPlace, client: Client) -> None:
         self._daemon = Daemon(place, client)
 
     @property
@@ -68,11 +67,16 @@ class HoraeMeta:
 
     def clusters(self) -> Tuple[ClusterEntry, ...]:
         """Return all clusters. The list may also be empty for a moment after an election."""
-        return self._read("GET", "/api/v1/clusters", None, lambda data: tuple(_entry(one) for one in data or ()))
+        return self._read("GET", "/api/v1/clusters", None, lambda data: tuple(_entry(entry) for entry in data or ()))
 
     def shard_nodes(self, cluster: str) -> Dict[int, Tuple[str, ...]]:
         """Return shard -> names of its data nodes, with repetitions."""
         return self._read("POST", "/api/v1/getNodeShards", {"ClusterName": cluster}, _shard_nodes)
+
+    def shard_map(self, cluster: str) -> Tuple[int, Dict[int, Tuple[str, ...]]]:
+        """Return the version of the shard map that the leader uses, and the result of shard_nodes()."""
+        body = {"ClusterName": cluster}
+        return self._read("POST", "/api/v1/getNodeShards", body, lambda data: (int(data["ClusterTopologyVersion"]), _shard_nodes(data)))
 
     def diagnose(self, cluster: str) -> Diagnosis:
         return self._read("GET", "/debug/diagnose/%s/shards" % cluster, None, _diagnosis)
@@ -107,7 +111,7 @@ class HoraeMeta:
 
     def procedures(self, cluster: str) -> Tuple[int, ...]:
         """Return the IDs of the running changes to shards."""
-        return self._read("GET", "/api/v1/clusters/%s/procedure" % cluster, None, lambda data: tuple(int(one["ID"]) for one in data or ()))
+        return self._read("GET", "/api/v1/clusters/%s/procedure" % cluster, None, lambda data: tuple(int(entry["ID"]) for entry in data or ()))
 
     def frozen(self, cluster: str) -> bool:
         """Return True if shards aren't moved. Only for dynamic topology. The API's flag enableSchedule means the opposite of its name."""
@@ -162,14 +166,14 @@ class HoraeMeta:
         return understood(self._daemon.url + path, data, read)
 
 
-def _entry(one: Any) -> ClusterEntry:
+def _entry(entry: Any) -> ClusterEntry:
     return ClusterEntry(
-        name=str(one["Name"]),
-        min_node_count=int(one["MinNodeCount"]),
-        shard_total=int(one["ShardTotal"]),
-        topology_type=str(one["TopologyType"]),
-        batch_size=int(one["ProcedureExecutingBatchSize"]),
-        id=int(one.get("ID", 0)),
+        name=str(entry["Name"]),
+        min_node_count=int(entry["MinNodeCount"]),
+        shard_total=int(entry["ShardTotal"]),
+        topology_type=str(entry["TopologyType"]),
+        batch_size=int(entry["ProcedureExecutingBatchSize"]),
+        id=int(entry.get("ID", 0)),
     )
 
 
@@ -188,12 +192,12 @@ def _diagnosis(data: Any) -> Diagnosis:
 
 def _affinities(data: Any) -> Dict[int, int]:
     """Read the list that HoraeMeta applies. The other scheduler has a list too."""
-    return {int(one["shardID"]): int(one["numAllowedOtherShards"]) for one in data["rebalanced_scheduler"]["Affinities"] or []}
+    return {int(entry["shardID"]): int(entry["numAllowedOtherShards"]) for entry in data["rebalanced_scheduler"]["Affinities"] or []}
 
 
 def _tables(data: Any) -> Dict[int, Tuple[TableEntry, ...]]:
     return {int(shard): tuple(map(_table, entry["Tables"] or [])) for shard, entry in data.items()}
 
 
-def _table(one: Any) -> TableEntry:
-    return TableEntry(id=int(one["ID"]), name=str(one["Name"]), created=int(one.get("CreatedAt", 0)) / 1000)
+def _table(entry: Any) -> TableEntry:
+    return TableEntry(id=int(entry["ID"]), name=str(entry["Name"]), created=int(entry.get("CreatedAt", 0)) / 1000)

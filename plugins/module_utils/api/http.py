@@ -10,13 +10,14 @@ Proxies from the environment are never used: the addresses belong to the cluster
 from __future__ import annotations
 
 import contextlib
+import errno
 import http.client
 import json
 import socket
 import threading
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Dict, Hashable, List, Mapping, Optional, Tuple, TypeVar
+from typing import Any, Callable, Dict, Hashable, List, Mapping, Optional, Tuple, Type, TypeVar, Union
 from urllib.parse import urlsplit
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -42,6 +43,12 @@ Result = TypeVar("Result")
 # Statuses that other programs return for unknown requests. The daemons hardly ever return them for ours.
 STRANGE = (301, 302, 400, 401, 403, 404, 405, 501)
 
+# Errors of this host, which don't concern the requested daemon.
+LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOMEM, errno.ENOBUFS, errno.EADDRNOTAVAIL, errno.EPERM)
+
+# The open connections of each thread, by host and port.
+_idle_connections = threading.local()
+
 
 class CallFailed(Failure):
     """A request failed or had no valid answer. The text is one sentence without a full stop."""
@@ -62,6 +69,14 @@ class Unreachable(CallFailed):
     kind = "call.unreachable"
 
     sentence = "%s: %s"
+
+
+class NotListening(Unreachable):
+    """The daemon doesn't listen on the port."""
+
+
+class NotSent(Unreachable):
+    """This host couldn't send the request, so the state of the daemon is unknown."""
 
 
 class TimedOut(Unreachable):
@@ -121,20 +136,33 @@ class Client:
         """Return the remaining seconds, 0 if the time is up."""
         return max(0.0, self._end - time.monotonic())
 
-    def call(self, method: str, url: str, body: Any = None, headers: Optional[Mapping[str, str]] = None) -> Answer:
-        """Send a request. Without an HTTP answer it raises only Unreachable, or its subclass TimedOut if the time ran out."""
+    def call(self, method: str, url: str, body: Any = None, headers: Optional[Mapping[str, str]] = None, keep_alive: bool = False) -> Answer:
+        """Send a request. Without an HTTP answer it raises Unreachable or a subclass. keep_alive: reuse the connection in this thread."""
+        idle = vars(_idle_connections) if keep_alive else {}
+
+        def send(connection: http.client.HTTPConnection) -> Answer:
+            with contextlib.ExitStack() as cleanup:
+                cleanup.callback(connection.close)
+                if connection.sock is not None:
+                    connection.sock.settimeout(self._patience())
+                data = None if body is None else json.dumps(body).encode()
+                connection.request(method, path, data, dict(headers or {}, Connection="keep-alive" if keep_alive else "close"))
+                answer = self._answer(url, connection)
+                if keep_alive and connection.sock is not None:
+                    idle[address] = connection
+                    cleanup.pop_all()
+                return answer
+
         try:
             host, port, path = split(url)
-            connection = http.client.HTTPConnection(host, port, timeout=self._patience())
-            try:
-                data = None if body is None else json.dumps(body).encode()
-                connection.request(method, path, data, dict(headers or {}, Connection="close"))
-                return self._answer(url, connection)
-            finally:
-                connection.close()
+            address = "%s:%d" % (host, port)
+            if address in idle:
+                # A restart of the daemon closes the connection. Only a new connection shows whether the daemon is reachable.
+                with contextlib.suppress(ConnectionError):
+                    return send(idle.pop(address))
+            return send(http.client.HTTPConnection(host, port, timeout=self._patience()))
         except (OSError, ValueError, http.client.HTTPException) as error:
-            kind = TimedOut if isinstance(error, socket.timeout) else Unreachable
-            raise kind(url, self._reason(error)) from error
+            raise _failure_class(error)(url, self._reason(error)) from error
 
     def get(self, url: str) -> Answer:
         return self.call("GET", url)
@@ -148,6 +176,7 @@ class Client:
 
     def _answer(self, url: str, connection: http.client.HTTPConnection) -> Answer:
         wire = connection.sock
+        wire.settimeout(self._patience())
         response = connection.getresponse()
         body: List[bytes] = []
         size = 0
@@ -160,6 +189,7 @@ class Client:
             if not piece:
                 if response.length:
                     raise ValueError("the connection closed before the end of its answer")
+                response.close()
                 return Answer(url, response.status, b"".join(body))
             body.append(piece)
             size += len(piece)
@@ -183,40 +213,69 @@ class Client:
         return str(error) or type(error).__name__
 
 
+def _failure_class(error: Exception) -> Type[Unreachable]:
+    if isinstance(error, socket.timeout):
+        return TimedOut
+    if isinstance(error, socket.gaierror) or getattr(error, "errno", None) in LOCAL_ERRORS:
+        return NotSent
+    return NotListening if isinstance(error, ConnectionRefusedError) else Unreachable
+
+
+@dataclass
+class PolledPlace:
+    """The Place of a daemon that the shard keeper polls. Daemon clears `former` after the first answer at `url`.
+
+    keep_alive: reuse connections, because a new connection costs a member more than the answer.
+    """
+
+    url: str
+    former: str = ""
+    keep_alive: bool = False
+
+
+AnyPlace = Union[Place, PolledPlace]
+
+
 class Daemon:
     """A daemon whose port may change at its next restart. If it doesn't answer at the new port yet, requests go to the former port.
 
     Another program may use either port in the meantime. Without this check, a leader seemed to hang because of such a program and was killed.
     """
 
-    def __init__(self, place: Place, client: Client) -> None:
+    def __init__(self, place: AnyPlace, client: Client) -> None:
         self.url, self._former = place.url, place.former
+        self._polled = place if isinstance(place, PolledPlace) else None
         self._client = client
 
     def call(self, method: str, path: str, body: Any = None, headers: Optional[Mapping[str, str]] = None) -> Answer:
         """Send a request, like Client.call()."""
+        keep_alive = self._polled is not None and self._polled.keep_alive
         if not self._former:
-            return self._client.call(method, self.url + path, body, headers)
-        answer: Optional[Answer] = None
-        refused: Optional[Unreachable] = None
-        try:
-            answer = self._client.call(method, self.url + path, body, headers)
+            return self._client.call(method, self.url + path, body, headers, keep_alive)
+        strange_answer: Optional[Answer] = None
+        failures: List[Unreachable] = []
+        for url in (self.url, self._former):
+            try:
+                answer = self._client.call(method, url + path, body, headers, keep_alive)
+            except Unreachable as error:
+                failures.append(error)
+                if isinstance(error, TimedOut):
+                    break
+                continue
             if not answer.strange:
-                self._former = ""
-                return answer
-        except TimedOut:
-            raise
-        except Unreachable as error:
-            refused = error
-        with contextlib.suppress(Unreachable):
-            there = self._client.call(method, self._former + path, body, headers)
-            if not there.strange:
+                if self._polled and url == self._polled.url:
+                    self._polled.former = ""
                 # Later requests go there too.
-                self.url, self._former = self._former, ""
-                return there
-        if answer is None:
-            raise refused or Unreachable(self.url, "nobody answers")
-        return answer
+                self.url, self._former = url, ""
+                return answer
+            failures.append(NotListening(answer.url, "another program answers"))
+            if url == self.url:
+                strange_answer = answer
+        # A daemon may refuse a module's request with such a status, for example an SQL statement, but never a poll.
+        if strange_answer is not None and not self._polled:
+            return strange_answer
+        # If the new port couldn't be tried, the daemon may be running there.
+        raise failures[0] if isinstance(failures[0], NotSent) else failures[-1]
 
 
 def understood(url: str, document: Any, read: Callable[[Any], Result]) -> Result:

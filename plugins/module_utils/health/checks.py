@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Collection, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import SYNC_SLACK
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import (
     READY,
     ClusterSeen,
@@ -36,10 +37,6 @@ CLUSTER = "cluster"
 NODE = "node"
 SHARD = "shard"
 FORGOTTEN = "forgotten"
-
-# Log entries. Members aren't read at the same instant, so the leader's log may be ahead by the few entries of a new table. A
-# member that returns from an outage or joined empty is hundreds of entries behind.
-SYNC_SLACK = 100
 
 View = Mapping[int, Tuple[str, ...]]
 

@@ -11,23 +11,24 @@ leader has. So unreachable hosts cost no more than one timeout.
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
-from typing import Callable, Collection, Dict, List, Mapping, Optional, Sequence, Tuple, TypeVar, Union
+from typing import Callable, Collection, Dict, Mapping, Optional, Sequence, Tuple, Union
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, EtcdMember, Status, Stored
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry, HoraeMeta
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
-    REQUEST_TIMEOUT,
-    CallFailed,
-    Client,
-    TimedOut,
-    Unreachable,
-    at_once,
-)
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client, at_once
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.simulator import identity
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import (
+    ROUTED_ASKED,
+    ROUTED_TIMEOUT,
+    HangDetector,
+    Requests,
+    probe_leader,
+    read_member,
+)
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import (
     ClusterSeen,
     MemberSeen,
@@ -47,13 +48,8 @@ EMPTY_LIST_PAUSE = 0.2
 # Seconds between two readings during an election.
 SETTLING = 0.5
 
-# Seconds and requests. A leader answers GET /api/v1/clusters within milliseconds. A leader that deadlocked at its election
-# (docs/operations.md) never does, but still answers /debug/leader at once. Only time distinguishes it from a slow leader.
-ROUTED_TIMEOUT = 1.0
-ROUTED_ASKED = 2
+# Seconds for the request to a member that hung a moment ago.
 SUSPECT_TIMEOUT = 0.4
-
-Result = TypeVar("Result")
 
 
 @dataclass(frozen=True)
@@ -65,29 +61,6 @@ class MemberReading:
     status: Optional[Status] = None
     etcd_members: Optional[Tuple[EtcdMember, ...]] = None
     cluster: Optional[ClusterSeen] = None
-
-
-@dataclass
-class _Notes:
-    """The errors of failed requests, and whether any request was answered."""
-
-    errors: List[str] = field(default_factory=list)
-    answered: bool = False
-
-    def read(self, request: Callable[[], Result]) -> Optional[Result]:
-        try:
-            result = request()
-        except CallFailed as error:
-            self.answered |= not isinstance(error, Unreachable)
-            self.errors.append(str(error))
-            return None
-        self.answered = True
-        return result
-
-    def succeeds(self, request: Callable[[], None]) -> bool:
-        before = len(self.errors)
-        self.read(request)
-        return len(self.errors) == before
 
 
 def observe(
@@ -127,15 +100,15 @@ def observe(
 
 def settled(topology: Topology, timeout: float, patience: float) -> Observation:
     """Read the cluster until no election is in progress, for at most `patience` seconds. Return the last observation."""
-    looks = []
+    observations = []
     stalls = Stalls()
 
     def look(_elapsed: float) -> Optional[str]:
-        looks.append(stalls.note(observe(topology, timeout, identify=True)))
-        return "a leader" if looks[-1].electing(topology) and not looks[-1].hung else None
+        observations.append(stalls.note(observe(topology, timeout, identify=True)))
+        return "a leader" if observations[-1].electing(topology) and not observations[-1].hung else None
 
     wait(look, patience, SETTLING)
-    return looks[-1]
+    return observations[-1]
 
 
 def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: Tuple[NodeSeen, ...]) -> Observation:
@@ -189,29 +162,27 @@ def _named(status: Optional[Status], ids: Mapping[int, str]) -> Optional[str]:
 def _read_member(
     cluster: str, member: Member, client: Client, timeout: float, read_cluster: bool, identify: bool, suspect: bool
 ) -> MemberReading:
-    api, gateway = _Notes(), _Notes()
     etcd, meta = Etcd(member.etcd, client), HoraeMeta(member.api, client)
-    leader_url = api.read(meta.leader_url)
-    status = gateway.read(etcd.status)
-    healthy = status is not None and gateway.succeeds(etcd.health)
+    answers = read_member(meta, etcd)
+    leader_url, status, healthy = answers.leader_url, answers.status, answers.healthy
     leading = status is not None and status.leader_id == status.member_id
     # With `identify`, the other members' lists are read too, because the leader may not be in the inventory.
-    listed = gateway.read(etcd.members) if leading or (identify and healthy and status is not None and not status.learner) else None
-    simulator, version = identity(client, meta.url) if identify and api.answered else (False, None)
-    routed = ask_routed(member, leader_url or "", *((SUSPECT_TIMEOUT, 1) if suspect else (ROUTED_TIMEOUT, ROUTED_ASKED)))
+    listed = answers.requests.read(etcd.members) if leading or (identify and healthy and status is not None and not status.learner) else None
+    simulator, version = identity(client, meta.url) if identify and answers.reachable else (False, None)
+    routed = ask_routed(member, leader_url, *((SUSPECT_TIMEOUT, 1) if suspect else (ROUTED_TIMEOUT, ROUTED_ASKED)))
     # A slow request has used up the common time limit.
     rest = client if routed in (Routed.UNASKED, Routed.ANSWERED, Routed.EMPTY) else Client(timeout)
     return MemberReading(
         seen=MemberSeen(
             host=member.host,
-            reachable=api.answered,
+            reachable=answers.reachable,
             etcd_healthy=healthy,
             learner=status.learner if status else None,
             applied=status.applied if status else None,
             etcd_version=status.version if status else None,
             version=version,
             simulator=simulator,
-            errors=tuple(api.errors + gateway.errors),
+            errors=tuple(answers.requests.errors),
             routed=routed,
             database_bytes=status.size if status else None,
         ),
@@ -226,16 +197,15 @@ def ask_routed(member: Member, leader_url: str, timeout: float = ROUTED_TIMEOUT,
     """Send a request that only a leader answers, if the member names itself the leader. Followers would forward the request."""
     if leader_url.rstrip("/") not in member.leader_urls:
         return Routed.UNASKED
-    for attempt in range(times):
+    detector = HangDetector(times)
+    while detector.symptom(time.monotonic()) is None:
         try:
-            known = HoraeMeta(member.api, Client(timeout)).clusters()
-        except TimedOut:
-            continue
+            clusters = probe_leader(member.api, timeout)
         except CallFailed:
             return Routed.FAILED
-        if not known:
-            return Routed.EMPTY
-        return Routed.SLOW if attempt else Routed.ANSWERED
+        if clusters is not None:
+            return Routed.EMPTY if not clusters else Routed.SLOW if detector.timeouts else Routed.ANSWERED
+        detector.observe(time.monotonic(), timed_out=True)
     try:
         # An immediate answer that still names itself shows that the member was neither stopped nor replaced in the meantime.
         still = HoraeMeta(member.api, Client(ROUTED_TIMEOUT)).leader_url()
@@ -245,11 +215,11 @@ def ask_routed(member: Member, leader_url: str, timeout: float = ROUTED_TIMEOUT,
 
 
 def _read_node(node: Node, client: Client, identify: bool) -> NodeSeen:
-    notes, api = _Notes(), HoraeDB(node.http, client)
-    healthy = notes.read(api.healthy)
-    shards = notes.read(api.shards) if notes.answered else None
-    reachable = notes.answered
-    grpc = reachable and notes.succeeds(lambda: client.connect(*node.grpc))
+    requests, api = Requests(), HoraeDB(node.http, client)
+    healthy = requests.read(api.healthy)
+    shards = requests.read(api.shards) if requests.answered else None
+    reachable = requests.answered
+    grpc = reachable and requests.succeeds(lambda: client.connect(*node.grpc))
     simulator, version = identity(client, api.url) if identify and reachable else (False, None)
     return NodeSeen(
         host=node.host,
@@ -259,21 +229,21 @@ def _read_node(node: Node, client: Client, identify: bool) -> NodeSeen:
         shards=shards,
         version=version,
         simulator=simulator,
-        errors=tuple(notes.errors),
+        errors=tuple(requests.errors),
     )
 
 
 def _read_cluster(name: str, member: Member, client: Client, everything: bool, hung: bool) -> ClusterSeen:
     """Read the leader's data about the cluster; from a hung leader only the data in its etcd."""
-    notes, etcd, api = _Notes(), Etcd(member.etcd, client), HoraeMeta(member.api, client)
+    requests, etcd, api = Requests(), Etcd(member.etcd, client), HoraeMeta(member.api, client)
     if hung:
-        notes.errors.append("HoraeMeta on %s hangs and returns no data about the cluster" % member.host)
-    listed = None if hung else notes.read(lambda: _cluster_list(client, api))
+        requests.errors.append("HoraeMeta on %s hangs and returns no data about the cluster" % member.host)
+    listed = None if hung else requests.read(lambda: _cluster_list(client, api))
     entry = next((e for e in listed or () if e.name == name), None)
-    view = notes.read(lambda: api.shard_nodes(name)) if entry else None
-    diagnosed = notes.read(lambda: api.diagnose(name)) if entry else None
+    view = requests.read(lambda: api.shard_nodes(name)) if entry else None
+    diagnosed = requests.read(lambda: api.diagnose(name)) if entry else None
     key = assignment.key(name)
-    kept = notes.read(lambda: _kept(etcd, name, everything)) or {}
+    kept = requests.read(lambda: _kept(etcd, name, everything)) or {}
     stored = kept.get(key)
     record = None
     record_errors: Tuple[str, ...] = ()
@@ -288,7 +258,7 @@ def _read_cluster(name: str, member: Member, client: Client, everything: bool, h
         try:
             away = downtime.from_json(noted.value)
         except ValueError as error:
-            notes.errors.append("the note under %s in etcd can't be read: %s" % (downtime.key(name), error))
+            requests.errors.append("the note under %s in etcd can't be read: %s" % (downtime.key(name), error))
     return ClusterSeen(
         names=None if listed is None else tuple(e.name for e in listed),
         entry=entry,
@@ -299,8 +269,8 @@ def _read_cluster(name: str, member: Member, client: Client, everything: bool, h
         record_revision=stored.revision if stored else 0,
         record_errors=record_errors,
         downtimes=away,
-        cures=cures.read({found: one.value for found, one in kept.items() if found.startswith(cures.prefix(name))}),
-        errors=tuple(notes.errors),
+        cures=cures.read({cure_key: cure.value for cure_key, cure in kept.items() if cure_key.startswith(cures.prefix(name))}),
+        errors=tuple(requests.errors),
     )
 
 

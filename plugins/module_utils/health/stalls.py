@@ -11,10 +11,8 @@ from dataclasses import replace
 from typing import Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import HangDetector
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberSeen, Observation
-
-# Seconds. Elections took 4 to 6 s, and never more than 10 s.
-ELECTION = 10.0
 
 
 class Stalls:
@@ -26,7 +24,7 @@ class Stalls:
     def __init__(self, clock: Clock = time) -> None:
         self._clock = clock
         self._leads: Optional[str] = None
-        self._since = 0.0
+        self._detector = HangDetector()
 
     def note(self, seen: Observation) -> Observation:
         """Return the observation, with etcd's leader marked as stalled if all observations have shown this for long enough."""
@@ -37,8 +35,9 @@ class Stalls:
             self._leads = None
             return seen
         if leading.host != self._leads:
-            self._leads, self._since = leading.host, now
-        if now - self._since <= ELECTION:
+            self._leads, self._detector = leading.host, HangDetector()
+        self._detector.observe(now, stalled=True)
+        if self._detector.symptom(now) is None:
             return seen
         return replace(seen, members=tuple(replace(m, stalled=True) if m.host == leading.host else m for m in seen.members))
 

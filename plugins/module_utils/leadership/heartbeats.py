@@ -15,6 +15,7 @@ import time
 from dataclasses import dataclass
 from typing import Dict, List, Mapping, Optional, Tuple
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, Stored
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
@@ -75,8 +76,7 @@ class Heartbeats:
         self._timeout = timeout
         self._clock = clock
         self._prefix = ""
-        # A data node sends a heartbeat every 2/3 of its lease.
-        self.period = max((seconds(node.lease) * 2 / 3 for node in topology.nodes), default=0.0)
+        self.period = longest_period(topology)
 
     def listen(self, most: float, enough: int = 0) -> Heard:
         """Observe heartbeats for at most `most` seconds, or until `enough` data nodes have sent one. Raises CallFailed.
@@ -85,30 +85,35 @@ class Heartbeats:
         """
         began = self._clock.monotonic()
         before = self._read()
-        looked = self._clock.monotonic()
+        read_at = self._clock.monotonic()
         arrivals: Dict[str, float] = {}
         ahead: List[float] = []
-        while before and looked - began < most and not 0 < enough <= len(arrivals):
+        while before and read_at - began < most and not 0 < enough <= len(arrivals):
             self._clock.sleep(LOOK)
-            now, seen = self._clock.monotonic(), self._read()
-            for key, stored in seen.items():
+            now, records = self._clock.monotonic(), self._read()
+            for key, stored in records.items():
                 if key not in before or before[key].revision != stored.revision:
-                    arrivals[key] = (looked + now) / 2
+                    arrivals[key] = (read_at + now) / 2
                     touched = last_touch(stored.raw)
                     # A heartbeat is never seen too early, only too late, so the largest difference is the most accurate.
                     ahead += [] if touched is None else [touched - arrivals[key]]
-            before, looked = seen, now
+            before, read_at = records, now
         return Heard(arrivals, max(ahead, default=None))
 
     def _read(self) -> Mapping[str, Stored]:
         client = Client(self._timeout)
         if not self._prefix:
             listed = HoraeMeta(self._leader.api, client).clusters()
-            number = next((one.id for one in listed if one.name == self._topology.cluster), None)
+            number = next((entry.id for entry in listed if entry.name == self._topology.cluster), None)
             if number is None:
                 return {}
-            self._prefix = "%s/v1/cluster/%020d/node/" % (self._topology.root_path, number)
+            self._prefix = metadata.nodes_prefix(self._topology.root_path, number)
         return Etcd(self._leader.etcd, client).range(self._prefix)
+
+
+def longest_period(topology: Topology) -> float:
+    """Return the longest time between two heartbeats of a data node: 2/3 of its lease."""
+    return max((seconds(node.lease) * 2 / 3 for node in topology.nodes), default=0.0)
 
 
 def wait_for_gap(topology: Topology, leader: Member, timeout: float = REQUEST_TIMEOUT, clock: Clock = time) -> Optional[float]:
@@ -117,12 +122,12 @@ def wait_for_gap(topology: Topology, leader: Member, timeout: float = REQUEST_TI
         return None
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        heard = heartbeats.listen(heartbeats.period + 2 * LOOK)
+        observed = heartbeats.listen(heartbeats.period + 2 * LOOK)
     except CallFailed:
         return None
-    if not heard.arrivals:
+    if not observed.arrivals:
         return None
-    start, length = largest_gap(list(heard.arrivals.values()), heartbeats.period)
+    start, length = largest_gap(list(observed.arrivals.values()), heartbeats.period)
     if length < GAP:
         return None
     clock.sleep((start + AFTER - clock.monotonic()) % heartbeats.period)
@@ -144,10 +149,10 @@ def remember(topology: Topology, leader: Member, began: float, timeout: float = 
     """Record when `leader` began to lead; `began` is by this process's clock. Without a record, a later restart needs another move."""
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        heard = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
-        if heard.ahead is not None:
+        observed = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
+        if observed.ahead is not None:
             etcd = Etcd(leader.etcd, Client(timeout))
-            etcd.put(key(topology.cluster), Began(leader.host, etcd.status().term, began + heard.ahead).to_json())
+            etcd.put(key(topology.cluster), Began(leader.host, etcd.status().term, began + observed.ahead).to_json())
     except CallFailed:
         return
 
@@ -161,12 +166,12 @@ def until_tick(topology: Topology, leader: Member, before: float, timeout: float
         began = Began.from_json(stored.value) if stored else None
         if began is None or (began.leader, began.term) != (leader.host, etcd.status().term):
             return None
-        heard = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
+        observed = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
     except CallFailed:
         return None
-    if heard.ahead is None:
+    if observed.ahead is None:
         return None
-    age = clock.monotonic() + heard.ahead - began.since
+    age = clock.monotonic() + observed.ahead - began.since
     return (-before - age) % TICK if 0 <= age <= OLDEST else None
 
 
@@ -175,27 +180,5 @@ def last_touch(value: bytes) -> Optional[float]:
 
     It is the third field of HoraeMeta's protobuf message, in milliseconds.
     """
-    at = 0
-    try:
-        while at < len(value):
-            field, at = _varint(value, at)
-            if field & 7 == 0:
-                number, at = _varint(value, at)
-                if field >> 3 == 3:
-                    return number / 1000
-            elif field & 7 == 2:
-                length, at = _varint(value, at)
-                at += length
-            else:
-                return None
-    except IndexError:
-        return None
-    return None
-
-
-def _varint(value: bytes, at: int) -> Tuple[int, int]:
-    number = shift = 0
-    while value[at] & 128:
-        number |= (value[at] & 127) << shift
-        at, shift = at + 1, shift + 7
-    return number | value[at] << shift, at + 1
+    milliseconds = metadata.number_field(value, 3)
+    return None if milliseconds is None else milliseconds / 1000

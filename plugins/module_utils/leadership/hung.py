@@ -12,17 +12,16 @@ and ends the outage. The member itself has to be killed on its host (module meta
 
 from __future__ import annotations
 
-import contextlib
 import time
 from typing import Callable, Optional, Sequence, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, EtcdMember
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, BadAnswer, CallFailed, Client, TimedOut
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock
-from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation, Routed
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import Stalls, etcd_leader
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import handover
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
 
 # Each cure is an election, which may hang as well. More than this in one wait have another cause.
@@ -30,9 +29,6 @@ MOVES = 5
 
 # Seconds. The shard keeper kills a hung member on its host within 4 s (measured). The leadership moves at once, so tables are available in the meantime.
 KEEPERS = 8.0
-
-# Status of etcd's gateway for a lease that has ended.
-NOT_FOUND = 404
 
 
 class Cure:
@@ -96,38 +92,17 @@ def keepers(topology: Topology, hung: Sequence[str]) -> float:
 def successor(
     topology: Topology, seen: Observation, leading: str, wanted: Callable[[str], bool] = lambda _host: True
 ) -> Optional[Member]:
-    """Choose a member that answers, votes, is in sync and doesn't hang; None if there is no such member.
-
-    A member that reports no leader comes last, because it may be unable to read the leader key, and then can't lead. Wanted members come before others.
-    """
-    at = seen.member(leading)
-
-    def rank(member: Member) -> Tuple[bool, bool]:
-        state = seen.member(member.host)
-        return state is None or state.leader is None, not wanted(member.host)
-
-    for member in sorted(topology.members, key=rank):
-        state = seen.member(member.host)
-        fit = state is not None and member.host != leading and state.reachable and state.voting and not state.hung
-        if fit and state is not None and (at is None or (at.applied or 0) - (state.applied or 0) <= checks.SYNC_SLACK):
-            return member
-    return None
+    """Choose a member that can take over, if possible a wanted member. Return None if there is no such member."""
+    leader = seen.member(leading)
+    others = [state for state in seen.members if state.host != leading and state.reachable]
+    candidates = [handover.Candidate(state.host, state.voting, state.hung, state.applied or 0, state.leader is not None) for state in others]
+    hosts = handover.successors(candidates, (leader.applied or 0) if leader else 0)
+    return topology.member(next(filter(wanted, hosts), hosts[0])) if hosts else None
 
 
 def hand_on(leading: Member, target: Member, timeout: float) -> None:
-    """Request a move of the leadership. Raises CallFailed. Look up the leader afterwards, whatever the answer was.
-
-    A leader that can't reach its own advertised address never answers HoraeMeta's request. The request then goes to its etcd.
-    """
-    entry: Optional[EtcdMember] = None
-    with contextlib.suppress(CallFailed):
-        entry = next((one for one in Etcd(leading.etcd, Client(timeout)).members() if one.is_at(target)), None)
-    try:
-        HoraeMeta(leading.api, Client(timeout)).move_leader(entry.name if entry else target.name)
-    except TimedOut:
-        if entry is None:
-            raise
-        Etcd(leading.etcd, Client(timeout)).move_leader(entry.id)
+    """Request a move of the leadership. Raises CallFailed. Look up the leader afterwards, whatever the answer was."""
+    handover.request_move(leading.api, leading.etcd, target.name, lambda entry: entry.is_at(target), lambda: Client(timeout))
 
 
 def release_leader_key(topology: Topology, leading: Member, timeout: float) -> Optional[str]:
@@ -139,17 +114,12 @@ def release_leader_key(topology: Topology, leading: Member, timeout: float) -> O
     stored = etcd.get(leader_key(topology))
     if stored is None or not stored.lease or _names(stored.raw, leading):
         return None
-    try:
-        etcd.revoke(stored.lease)
-    except BadAnswer as error:
-        # The lease has just ended, or the shard keeper has revoked it.
-        if error.status != NOT_FOUND:
-            raise
+    handover.revoke_leader_key(etcd, stored.lease)
     return next((member.host for member in topology.members if _names(stored.raw, member)), "a member that the inventory doesn't have")
 
 
 def leader_key(topology: Topology) -> str:
-    return "%s/members/leader" % topology.root_path
+    return metadata.leader_key(topology.root_path)
 
 
 def _names(value: bytes, member: Member) -> bool:

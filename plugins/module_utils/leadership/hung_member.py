@@ -12,35 +12,28 @@ from __future__ import annotations
 
 import time
 from dataclasses import dataclass, field
-from typing import Dict, List, Optional, Protocol, Tuple
+from typing import List, Optional, Protocol, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, Stored, through_any
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import through_any
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import etcd_leader
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import transfer
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.handover import SPARED
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure, successor
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRefused
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures, journal
-from ansible_collections.horaedb.cluster.plugins.module_utils.records.cures import Cured
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.cures import MOST, PERIOD, Cured
 
 # Seconds for two signs of a hang, a stall of 10 s, a start of 4 s and an election, with half of that as a reserve.
 TIMEOUT = 60.0
 INTERVAL = 0.3
 
-# Seconds for which a member that is needed for the quorum isn't killed: another member that restarts is back after 4 s. The shard keeper waits as long.
-SPARED = 8.0
-
 # Seconds that a process may need to end after SIGKILL, on a machine with a slow disk.
 ENDING = 10.0
-
-# A member is killed at most MOST times in a row within PERIOD seconds, by playbooks and the keeper together. More hangs have another cause than an
-# unlucky election.
-MOST = 6
-PERIOD = 600.0
 
 
 class MemberUnit(Protocol):
@@ -72,9 +65,9 @@ class HungMember:
             members = ", ".join(member.host for member in self.topology.members)
             raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (self.host, members))
         self._cure = Cure(self.topology, self.timeout, self.clock)
-        self._sign: Optional[float] = None
+        self._hung_since: Optional[float] = None
         self._why = ""
-        self._ends: Optional[Tuple[str, float]] = None
+        self._last_kill: Optional[Tuple[str, float]] = None
 
     def look(self) -> Observation:
         return self._cure.judge(transfer.look(self.topology, self.timeout, self._cure.suspects))
@@ -88,45 +81,45 @@ class HungMember:
         if waited.missing is not None:
             raise TransferRefused("after %.0f s: %s" % (waited.elapsed, "; ".join([*self.steps, waited.missing])))
         if self.killed:
-            self._note(waited.elapsed - (self._sign or 0.0))
+            self._record(waited.elapsed - (self._hung_since or 0.0))
         return waited.elapsed
 
     def _poll(self, elapsed: float) -> Optional[str]:
         before = self.service.invocation()
-        seen = self.look()
-        self.others = tuple(host for host in seen.hung if host != self.host)
-        own = seen.member(self.host)
-        leading = etcd_leader(seen)
+        observation = self.look()
+        self.others = tuple(host for host in observation.hung if host != self.host)
+        own = observation.member(self.host)
+        leading = etcd_leader(observation)
         if own is not None and own.hung:
-            self._sign = elapsed if self._sign is None else self._sign
+            self._hung_since = elapsed if self._hung_since is None else self._hung_since
             self._why = checks.sign_of_hang(own)
-        met = self._cure.act(seen)
-        if met:
-            self.steps.append(met)
-            return met
+        step = self._cure.act(observation)
+        if step:
+            self.steps.append(step)
+            return step
         if own is not None and own.hung:
             leads = leading is not None and leading.host == self.host
             # If other members hang too, one of them has to be killed first, as long as etcd keeps its quorum.
-            refusal = transfer.stop_refusal(self.topology, seen, self.host)
-            if refusal and leads and successor(self.topology, seen, self.host) is None:
-                return "%s hangs and leads, and no other member can take over: %s" % (self.host, transfer.nobody_else(self.topology, seen))
-            if refusal and elapsed - (self._sign or 0.0) < SPARED:
+            refusal = transfer.stop_refusal(self.topology, observation, self.host)
+            if refusal and leads and successor(self.topology, observation, self.host) is None:
+                return "%s hangs and leads, and no other member can take over: %s" % (self.host, transfer.nobody_else(self.topology, observation))
+            if refusal and elapsed - (self._hung_since or 0.0) < SPARED:
                 return refusal
             return self._kill(before, elapsed)
-        problem = checks.member_problem(self.topology, seen, self.host)
+        problem = checks.member_problem(self.topology, observation, self.host)
         if problem is not None:
             return str(problem)
-        if seen.leader is None:
-            return checks.disagreement(seen)
+        if observation.leader is None:
+            return checks.disagreement(observation)
         # A hung leader on another host has to be ended there if no member can take over.
-        return None if seen.leader in self.others else checks.not_leading(seen)
+        return None if observation.leader in self.others else checks.not_leading(observation)
 
     def _kill(self, before: str, elapsed: float) -> str:
         if self.service.invocation() != before:
             return "another process has just restarted HoraeMeta on %s" % self.host
-        if self._ends is not None and self._ends[0] == before and elapsed - self._ends[1] < ENDING:
+        if self._last_kill is not None and self._last_kill[0] == before and elapsed - self._last_kill[1] < ENDING:
             return self.steps[-1]
-        self._ends = (before, elapsed)
+        self._last_kill = (before, elapsed)
         recent = self._recent()
         if recent >= MOST:
             raise TransferRefused(
@@ -141,7 +134,8 @@ class HungMember:
 
     def _recent(self) -> int:
         try:
-            return self.killed + cures.in_a_row(self._records(), self._name, now_ms() - int(PERIOD * 1000))
+            keys = through_any(self.topology, self.timeout, lambda etcd: cures.list_keys(etcd, self.topology.cluster))
+            return self.killed + cures.count_recent(keys, self._name)
         except CallFailed:
             return self.killed
 
@@ -150,24 +144,15 @@ class HungMember:
         member = self.topology.member(self.host)
         return member.name if member else self.host
 
-    def _records(self) -> Dict[str, Stored]:
-        return through_any(self.topology, self.timeout, lambda etcd: etcd.range(cures.prefix(self.topology.cluster)))
-
-    def _note(self, seconds: float) -> None:
+    def _record(self, seconds: float) -> None:
         """Record that the member was killed. A failure is only reported, because the record is just history."""
         cured = Cured(self._name, journal.text_of(journal.now()), "it %s; ended by a playbook" % self._why, round(seconds, 1))
         # Use the same key for every member that is tried.
         key = cures.key(self.topology.cluster, now_ms(), self._name)
-
-        def write(etcd: Etcd) -> None:
-            etcd.put(key, cured.to_json())
-            for old in cures.too_many([*etcd.range(cures.prefix(self.topology.cluster)), key]):
-                etcd.delete(old)
-
         try:
-            through_any(self.topology, self.timeout, write)
+            through_any(self.topology, self.timeout, lambda etcd: cures.write(etcd, key, cured, cures.list_keys(etcd, self.topology.cluster)))
         except CallFailed as error:
-            self.steps.append("the cure couldn't be noted: %s" % error)
+            self.steps.append("the cure couldn't be recorded: %s" % error)
 
 
 def now_ms() -> int:

@@ -2,21 +2,25 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Records of hung members that the shard keeper or a playbook ended, in the cluster's own etcd. Pure."""
+"""Records of hung members that the shard keeper or a playbook ended, in the cluster's own etcd."""
 
 from __future__ import annotations
 
 import json
+import time
 from dataclasses import dataclass
 from itertools import takewhile
 from typing import Any, Iterable, List, Mapping, Tuple
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
+
 # A cluster whose members hang more often than this has another problem.
 KEPT = 50
 
-# Milliseconds. A cure counts for ten minutes, and the clock of the host that recorded it may be ten minutes ahead. A later
-# time means that a clock was set back.
-COUNTED = 2 * 600_000
+# A member is killed at most MOST times in a row within PERIOD seconds, by playbooks and the keeper together. More hangs have another cause than an
+# unlucky election: with the heartbeats of 50 data nodes, 4 of 10 elections hung.
+MOST = 6
+PERIOD = 600.0
 
 
 @dataclass(frozen=True)
@@ -41,25 +45,43 @@ def prefix(cluster: str) -> str:
 
 def key(cluster: str, milliseconds: int, member: str) -> str:
     """Return the key of a cure. Keys sort by time."""
-    return "%s%d-%s" % (prefix(cluster), milliseconds, member)
+    return "%s%013d-%s" % (prefix(cluster), milliseconds, member)
+
+
+def list_keys(etcd: Etcd, cluster: str) -> List[str]:
+    """Return the keys of the readable records in the order of their creation, because the hosts' clocks may differ. Raises CallFailed."""
+    return [name for name, stored in etcd.range(prefix(cluster), by_creation=True).items() if _readable(stored.value)]
+
+
+def write(etcd: Etcd, cure_key: str, cured: Cured, existing_keys: Iterable[str] = ()) -> None:
+    """Write a record, and delete the oldest of `existing_keys` beyond KEPT. Raises CallFailed."""
+    etcd.put_and_delete(cure_key, cured.to_json(), too_many([*(name for name in existing_keys if name != cure_key), cure_key]))
 
 
 def too_many(keys: Iterable[str], kept: int = KEPT) -> List[str]:
-    """Return the oldest keys beyond `kept`, but never the last of `keys`: it is new, although it may have the oldest time if its host's clock is slow."""
-    found = list(keys)
-    return [key for key in sorted(found)[:-kept] if key != found[-1]]
+    """Return the oldest keys beyond `kept`. `keys` are in the order of list_keys()."""
+    return list(keys)[:-kept]
 
 
-def in_a_row(keys: Iterable[str], member: str, since: int) -> int:
-    """Count the cures of `member` in the ten minutes after `since` (Unix time in milliseconds), back to the last cure of another member."""
-    named = (key.rsplit("/", 1)[-1].partition("-") for key in sorted(keys, reverse=True))
+def in_a_row(keys: Iterable[str], member: str, since: int, period: float = PERIOD) -> int:
+    """Count the cures of `member` after `since` (Unix time in milliseconds), back to the last cure of another member.
+
+    A cure counts for `period` seconds, and the clock of its host may be as far ahead. A later time means that a clock was set back.
+    """
+    named = (key.rsplit("/", 1)[-1].partition("-") for key in reversed(list(keys)))
     own = takewhile(lambda parts: parts[2] == member, named)
-    return sum(moment.isdigit() and 0 < int(moment) - since < COUNTED for moment, _dash, _member in own)
+    return sum(moment.isdigit() and 0 < int(moment) - since < 2000 * period for moment, _dash, _member in own)
+
+
+def count_recent(keys: Iterable[str], member: str, period: float = PERIOD) -> int:
+    """Count the consecutive cures of `member` in the last `period` seconds, at most PERIOD."""
+    period = min(period, PERIOD)
+    return in_a_row(keys, member, int((time.time() - period) * 1000), period)
 
 
 def read(found: Mapping[str, str]) -> Tuple[Cured, ...]:
     """Parse the records, key -> value, in their order. Unreadable records are skipped, because they are only history."""
-    return tuple(one for _key, value in sorted(found.items()) for one in _readable(value))
+    return tuple(cured for _key, value in sorted(found.items()) for cured in _readable(value))
 
 
 def _readable(text: str) -> List[Cured]:

@@ -1,7 +1,6 @@
-"""A cluster that is only its answers: HTTP servers on loopback for every member, its etcd, and every data node.
+"""A fake cluster: HTTP servers on loopback for every member, its etcd, and every data node.
 
-A test changes the state (who leads, what the view says, which host hangs or is gone) and looks at what
-the code under test makes of it. The answers have the shapes of tests/captures.
+Tests set the state, such as the leader, the shard map and hung hosts. The answers have the format of tests/captures.
 """
 
 from __future__ import annotations
@@ -10,6 +9,7 @@ import base64
 import json
 import socket
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -17,12 +17,13 @@ from typing import Any, Callable, NamedTuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures
 
 Reply = tuple[int, Any]
 
 
 class Call(NamedTuple):
-    """What somebody asked of the world."""
+    """A request that a fake daemon received."""
 
     host: str
     method: str
@@ -36,14 +37,19 @@ class Call(NamedTuple):
 
 
 READY = "Ready"
-SWALLOWED: Reply = (0, None)  # no answer at all, while other questions have one
+LEADER_KEY = "/horaedb/members/leader"
+SWALLOWED: Reply = (0, None)  # no answer at all, only for this request
 
 
 class Server:
     """One port. `hang` swallows requests without an answer; stop() makes the port refuse."""
 
     def __init__(self, answer: Callable[[str, str, Any], Reply]) -> None:
-        self.hang = False
+        self.answer, self.hang, self.port = answer, False, 0
+        self.start()
+
+    def start(self) -> None:
+        """Listen, after stop() on the same port as before."""
         self._released = threading.Event()
         outer = self
 
@@ -52,13 +58,9 @@ class Server:
 
             def reply(self) -> None:
                 raw = self.rfile.read(int(self.headers.get("Content-Length") or 0))
-                if outer.hang:
-                    outer._released.wait(30)
-                    self.close_connection = True
-                    return
                 kind = self.headers.get("Content-Type", "")
                 body = json.loads(raw) if raw else None
-                status, document = answer(self.command, self.path, body if self.path != "/sql" else (kind, body))
+                status, document = SWALLOWED if outer.hang else outer.answer(self.command, self.path, body if self.path != "/sql" else (kind, body))
                 if status == SWALLOWED[0]:
                     outer._released.wait(30)
                     self.close_connection = True
@@ -74,9 +76,10 @@ class Server:
             def log_message(self, *_: Any) -> None:
                 pass
 
-        self._server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self._server = ThreadingHTTPServer(("127.0.0.1", self.port), Handler)
         self._server.daemon_threads = True
-        self.port: int = self._server.server_address[1]
+        self.port = self._server.server_address[1]
+        self.url = "http://127.0.0.1:%d" % self.port
         threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()
 
     def stop(self) -> None:
@@ -93,10 +96,12 @@ class FakeMember:
     id: int
     applied: int = 1000
     healthy: bool = True
-    alarmed: bool = False  # says with status 200 that it isn't healthy
+    alarmed: bool = False  # reports with status 200 that it isn't healthy
     learner: bool = False
     names: str | None = None  # the leader that it reports instead of the real one; empty: none
     peer_url: str = ""
+    etcd_name: str = ""  # its name in etcd, if it was renamed in the inventory
+    broken_etcd: dict[str, Reply] = field(default_factory=dict)  # path -> answer
 
     def __post_init__(self) -> None:
         self.api = Server(self.answer_api)
@@ -162,6 +167,8 @@ class FakeMember:
     def answer_etcd(self, method: str, path: str, body: Any) -> Reply:
         world = self.world
         world.etcd_calls.append(path)
+        if path in self.broken_etcd:
+            return self.broken_etcd[path]
         header = {"member_id": str(self.id), "revision": str(world.revision)}
         if path == "/health" and self.alarmed:
             return 200, {"health": "false", "reason": "ALARM NOSPACE"}
@@ -182,25 +189,25 @@ class FakeMember:
             answer = Client(5).call(method, world.real_etcd + path, body)
             return answer.status, answer.body
         if path == "/v3/kv/range":
-            return 200, {"header": header, **world.range(*(base64.b64decode(body.get(end, "")).decode() for end in ("key", "range_end")))}
+            return 200, {"header": header, **world.answer_range(body)}
         if path == "/v3/kv/txn":
             return 200, {"header": header, **world.transaction(body)}
         if path == "/v3/kv/put":
-            world.put(base64.b64decode(body["key"]).decode(), base64.b64decode(body["value"]).decode())
+            world.put(decoded(body["key"]), decoded(body["value"]))
             return 200, {"header": header}
         if path == "/v3/kv/deleterange":
-            world.kv.pop(base64.b64decode(body["key"]).decode(), None)
+            world.kv.pop(decoded(body["key"]), None)
             return 200, {"header": header}
         if path == "/v3/lease/revoke":
             return world.revoke(int(body["ID"]))
         if path == "/v3/lease/timetolive":
             left = world.leases.get(int(body["ID"]), -1)
             return 200, {"header": header, "ID": body["ID"], "TTL": str(left), "grantedTTL": "30"}
-        raise AssertionError("nobody asks etcd for %s %s" % (method, path))
+        raise AssertionError("unexpected request to etcd: %s %s" % (method, path))
 
     def listed(self) -> dict[str, Any]:
         urls = {kind: ["http://192.0.2.%d:%d" % (self.id, port)] for kind, port in (("peerURLs", 2380), ("clientURLs", 2379))}
-        entry = {"ID": str(self.id), "name": "name-" + self.host, **urls}
+        entry = {"ID": str(self.id), "name": self.etcd_name or "name-" + self.host, **urls}
         return {**entry, "isLearner": True} if self.learner else entry
 
     def stop(self) -> None:
@@ -215,7 +222,7 @@ class FakeNode:
     server_addr: str
     shards: dict[int, str] = field(default_factory=dict)
     flush: Any = None
-    sql: list[Reply] = field(default_factory=list)  # said, one by one, before the truth
+    sql: list[Reply] = field(default_factory=list)  # answers for the next statements
 
     def __post_init__(self) -> None:
         self.http = Server(self.answer)
@@ -275,7 +282,7 @@ class FakeNode:
 
 
 class World:
-    """Three members and three data nodes, all well, 8 shards spread over them."""
+    """Three members and three data nodes, all healthy, 8 shards spread over them."""
 
     def __init__(self, members: int = 3, nodes: int = 3, topology_type: str = "static") -> None:
         self.topology_type = topology_type
@@ -284,12 +291,12 @@ class World:
         self.broken: dict[str, Reply] = {}
         self.empty_lists = 0
         self.simulator = False
-        self.real_etcd = ""  # where keys and leases really are, for what needs more than the record
+        self.real_etcd = ""  # URL of a real etcd that stores the keys and leases instead
         self.foreign_members: list[dict[str, Any]] = []
         self.diagnose: dict[str, Any] = {"unregisteredShards": [], "unreadyShards": {}}
         self.move_answers: list[Reply] = []
         self.moves: list[tuple[str, str]] = []
-        self.before_answer: Callable[[Call], None] = lambda _call: None  # a data node's, so that a test can change what it says
+        self.before_answer: Callable[[Call], None] = lambda _call: None  # called before a data node answers
         self.revision = 10
         self.kv: dict[str, tuple[str, int]] = {}
         self.tables: dict[str, str | None] = {}  # table -> the one row that it has
@@ -302,9 +309,9 @@ class World:
         self.leases: dict[int, int] = {}  # lease -> seconds left
         self.locks: dict[str, int] = {}  # key -> lease
         self.revoked: list[int] = []
-        # Members that deadlocked: each names itself for ever, and swallows what only a leader answers. So does who forwards to one.
+        # Members that deadlocked: each names itself permanently. Requests that need the leader get no answer, also through followers.
         self.hangs: set[str] = set()
-        self.etcd_leader = ""  # where HoraeMeta's leader is another one, or none
+        self.etcd_leader = ""  # only if it differs from HoraeMeta's leader
         self.hangs_when_elected = 0  # so many of the next new leaders
         self.clusters = [
             {
@@ -339,12 +346,12 @@ class World:
     def node_shards(self) -> list[dict[str, Any]]:
         return [{"ShardInfo": {"ID": shard}, "ShardNode": {"ID": shard, "NodeName": name}} for shard, name in self.view]
 
-    def move(self, asked: str, name: str) -> Reply:
+    def move(self, receiver: str, name: str) -> Reply:
         target = name.replace("name-", "")
-        self.moves.append((asked, target))
+        self.moves.append((receiver, target))
         if self.move_answers:
             return self.move_answers.pop(0)
-        if asked != (self.etcd_leader or self.leader):
+        if receiver != (self.etcd_leader or self.leader):
             return 500, {"status": "error", "error": "(#500)move leader", "msg": "etcdserver: not leader"}
         self.leader, self.etcd_leader = target, ""
         self.term += 1
@@ -354,12 +361,16 @@ class World:
         return ok("ok")
 
     def answer_more(self, _host: str, _method: str, _path: str, _body: Any) -> Reply:
-        """What a member's API has beyond what every test needs."""
+        """Answer other paths of a member's API. For subclasses."""
         return 404, b"404 page not found\n"
 
-    def range(self, key: str, end: str = "") -> dict[str, Any]:
-        found = [self._stored(name) for name in sorted(self.kv) if (key <= name < end if end else name == key)]
-        return {"kvs": found, "count": str(len(found))} if found else {}
+    def range(self, key: str, end: str = "", by_creation: bool = False) -> dict[str, Any]:
+        names = list(self.kv) if by_creation else sorted(self.kv)
+        entries = [self._stored(name) for name in names if (key <= name < end if end else name == key)]
+        return {"kvs": entries, "count": str(len(entries))} if entries else {}
+
+    def answer_range(self, body: dict[str, Any]) -> dict[str, Any]:
+        return self.range(decoded(body["key"]), decoded(body.get("range_end", "")), body.get("sort_target") == "CREATE")
 
     def _stored(self, key: str) -> dict[str, Any]:
         value, revision = self.kv[key]
@@ -371,6 +382,22 @@ class World:
         self.revision += 1
         self.kv[key] = (value, self.revision)
 
+    def set_leader_key(self, host: str, lease: int = 77) -> None:
+        """Write HoraeMeta's protobuf message of name, ID and URL."""
+        url = self.members[host].model().client_url
+        self.put(LEADER_KEY, "\n%c%s\x10%c\x1a%c%s" % (len(host), host, self.members[host].id, len(url), url))
+        self.locks[LEADER_KEY] = lease
+
+    def add_cures(self, *hosts: str, age: float = 1.0) -> None:
+        """Record one cure for each host, in this order, `age` seconds ago."""
+        start = int((time.time() - age) * 1000)
+        for number, host in enumerate(hosts):
+            self.put(cures.key("defaultCluster", start + number, "name-" + host), cures.Cured("name-" + host, "", "it hung").to_json())
+
+    @property
+    def cures(self) -> tuple[cures.Cured, ...]:
+        return cures.read({key: value for key, (value, _revision) in list(self.kv.items()) if key.startswith(cures.prefix("defaultCluster"))})
+
     def hold_lock(self, shard: int, host: str, left: int) -> None:
         """A shard's lock, `left` seconds before it runs out."""
         key, name = "/horaedb/defaultCluster/shards/%020d" % shard, self.nodes[host].name
@@ -379,7 +406,7 @@ class World:
         self.leases[self.locks[key]] = left
 
     def revoke(self, lease: int) -> Reply:
-        gone = [key for key, one in self.locks.items() if one == lease]
+        gone = [key for key, key_lease in self.locks.items() if key_lease == lease]
         for key in gone:
             self.kv.pop(key, None)
             del self.locks[key]
@@ -387,13 +414,18 @@ class World:
         return (200, {"header": {}}) if gone else (404, {"error": "etcdserver: requested lease not found", "code": 5})
 
     def transaction(self, body: dict[str, Any]) -> dict[str, Any]:
-        compare, put = body["compare"][0], body["success"][0]["request_put"]
-        key = base64.b64decode(compare["key"]).decode()
-        if int(compare["mod_revision"]) != self.kv.get(key, ("", 0))[1]:
+        if any(int(compare["mod_revision"]) != self.kv.get(decoded(compare["key"]), ("", 0))[1] for compare in body.get("compare", ())):
             return {}
-        self.revision += 1
-        self.kv[key] = (base64.b64decode(put["value"]).decode(), self.revision)
-        return {"succeeded": True}
+        responses = []
+        for step in body["success"]:
+            [(kind, request)] = step.items()
+            if kind == "request_put":
+                self.put(decoded(request["key"]), decoded(request["value"]))
+            elif kind == "request_delete_range":
+                self.kv.pop(decoded(request["key"]), None)
+            else:
+                responses.append({"response_range": self.answer_range(request)})
+        return {"succeeded": True, "responses": responses}
 
     def query(self, statement: str) -> Reply:
         verb, rest = statement.split(" ", 1)
@@ -420,10 +452,10 @@ class World:
 
     def stop(self) -> None:
         with ThreadPoolExecutor(len(self.members) + len(self.nodes)) as pool:
-            list(pool.map(lambda thing: thing.stop(), [*self.members.values(), *self.nodes.values()]))
+            list(pool.map(lambda daemon: daemon.stop(), [*self.members.values(), *self.nodes.values()]))
 
 
-# As real HoraeDB 2.1.0 says it: the cause is at the end.
+# The text of HoraeDB 2.1.0: the cause is at the end.
 CREATE_EXISTS = (
     "Internal err:Rpc error, code:500, message:Failed to execute plan, err:Internal error, msg:Failed to execute interpreter, err:Failed to execute "
     "create table, err:Failed to create table by table manipulator, err:Failed to create table, msg:failed to create table by meta client, "
@@ -432,6 +464,10 @@ CREATE_EXISTS = (
     "(#500)table already exists, cause:<nil>."
 )
 NO_TABLE = "Internal err:Rpc error, code:500, message:Failed to create plan, err:Table not found, table:%s"
+
+
+def decoded(text: str) -> str:
+    return base64.b64decode(text).decode()
 
 
 def refused(message: str) -> Reply:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import errno
 import json
 import socket
 import threading
@@ -9,10 +11,20 @@ import time
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import http
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, BadAnswer, Client, Daemon, Unreachable
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
+    Answer,
+    BadAnswer,
+    Client,
+    Daemon,
+    NotListening,
+    NotSent,
+    PolledPlace,
+    TimedOut,
+    Unreachable,
+)
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
 
-from tests.unit.helpers.cluster_world import Server
+from tests.unit.helpers.cluster_world import SWALLOWED, Server
 
 
 def refused_port() -> int:
@@ -37,7 +49,6 @@ def serve():
     ("url", "why"),
     [
         ("http://127.0.0.1:{closed}/", "connection refused"),
-        ("http://does-not-exist.invalid:80/", "can't be resolved"),
         ("https://127.0.0.1:1/", "not an http:// address"),
         ("http://127.0.0.1:notaport/", "notaport"),
         ("nonsense", "not an http:// address"),
@@ -204,6 +215,53 @@ def test_a_daemon_that_was_restarted_is_asked_at_its_new_port_from_then_on(serve
     assert Daemon(Place(url, stranger), Client()).call("GET", "").status == 200
     with pytest.raises(Unreachable):
         Daemon(Place("http://127.0.0.1:%d" % refused_port(), stranger), Client()).call("GET", "")
+
+
+@pytest.mark.parametrize(("error", "kind"), [(socket.gaierror(), NotSent), (OSError(errno.EMFILE, ""), NotSent), (OSError(errno.EHOSTUNREACH, ""), Unreachable)])
+def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, monkeypatch, error, kind):
+    (url, server), (former, _server), connect = serve(200, {}), serve(200, {}), socket.create_connection
+
+    def fail_at_new_port(address, *args):
+        if address[1] == server.port:
+            raise error
+        return connect(address, *args)
+
+    monkeypatch.setattr(socket, "create_connection", fail_at_new_port)
+    assert pytest.raises(Unreachable, Client().get, url).type is kind
+    assert Daemon(PolledPlace(url, former), Client()).call("GET", "").url == former
+
+
+@pytest.mark.parametrize(
+    ("new", "former", "failure"),
+    [("daemon", "silent", None), ("daemon", "other", None), ("closed", "other", NotListening), ("other", "closed", NotListening), ("closed", "silent", TimedOut), ("other", "silent", TimedOut)],
+)
+def test_a_poll_during_a_change_of_port(serve, new, former, failure):
+    """Breaks when another program counts as the daemon, or a daemon that hangs at its former port as ended."""
+    urls = {"daemon": serve(200, {})[0], "other": serve(200, "welcome")[0], "silent": serve(*SWALLOWED)[0], "closed": "http://127.0.0.1:%d" % refused_port()}
+    place = PolledPlace(urls[new], urls[former])
+    with pytest.raises(failure) if failure else contextlib.nullcontext():
+        Daemon(place, Client(1)).call("GET", "")
+    assert place.former == (urls[former] if failure else "")
+
+
+@pytest.mark.parametrize("body", [b"Content-Length: 2\r\n\r\n{}", b"Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"])
+def test_a_connection_is_reused_and_replaced_after_a_restart(body):
+    listener = socket.create_server(("127.0.0.1", 0))
+    daemon = Daemon(PolledPlace("http://127.0.0.1:%d" % listener.getsockname()[1], keep_alive=True), Client(10))
+
+    def answer_twice_on_two_connections():
+        with listener:
+            for _connection in range(2):
+                with listener.accept()[0] as wire:
+                    for _request in range(2):
+                        wire.recv(4096)
+                        wire.sendall(b"HTTP/1.1 200 OK\r\n" + body)
+
+    thread = threading.Thread(target=answer_twice_on_two_connections, daemon=True)
+    thread.start()
+    assert [daemon.call("GET", "/").json() for _request in range(4)] == [{}] * 4
+    thread.join(5)
+    pytest.raises(NotListening, daemon.call, "GET", "/")
 
 
 def test_jobs_that_hang_are_left_behind():

@@ -6,8 +6,9 @@ import json
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, read
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import ELECTION
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation, Routed, State
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import ELECTION, Stalls
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import Stalls
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import hung, hung_member, transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung_member import HungMember
@@ -17,8 +18,6 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.verification impor
 
 from tests.unit.helpers.clock import Clock
 from tests.unit.helpers.cluster_world import SWALLOWED
-
-LEADER_KEY = "/horaedb/members/leader"
 
 
 @pytest.fixture(autouse=True)
@@ -34,14 +33,6 @@ def look(world, **more):
 
 def states(world):
     return {member.host: member.state for member in look(world, nodes=()).members}
-
-
-def named_by_key(world, host, lease=77):
-    """The leader key, as HoraeMeta writes it: a protobuf message of name, id and URL."""
-    url = world.topology.member(host).client_url.encode()
-    value = b"\n\x05meta0\x10\xff\x9a\x80\x01\x1a" + bytes([len(url)]) + url
-    world.put(LEADER_KEY, value.decode(errors="surrogateescape"))
-    world.locks[LEADER_KEY] = lease
 
 
 def test_a_leader_that_hangs_is_told_from_its_followers(world):
@@ -220,7 +211,7 @@ def test_what_was_handed_back_by_members_that_hang_was_moved(world):
 def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
     """Breaks when everybody waits for its lease: 10 s, and as long again after each change of etcd's leader."""
     world.leader, world.etcd_leader = "meta1", "meta2"
-    named_by_key(world, "meta1")
+    world.set_leader_key("meta1")
     cure = Cure(world.topology, 2.0)
     assert "named meta1" in cure.act(cure.judge(look(world, nodes=(), cluster=False)))
     assert world.revoked == [77]
@@ -229,7 +220,7 @@ def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
 
 def test_a_leader_key_of_etcd_s_leader_is_left(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
-    named_by_key(world, "meta2")
+    world.set_leader_key("meta2")
     cure = Cure(world.topology, 2.0)
     assert cure.act(cure.judge(look(world, nodes=(), cluster=False))) is None
     assert world.revoked == []
@@ -247,7 +238,7 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
 
 
 def test_a_well_cluster_is_left_alone(world):
-    named_by_key(world, "meta3")
+    world.set_leader_key("meta3")
     cure = Cure(world.topology, 2.0)
     assert cure.act(cure.judge(look(world))) is None
     assert (world.moves, world.revoked) == ([], [])
@@ -311,9 +302,8 @@ def test_a_member_that_hangs_is_killed_once_it_has_handed_on(world):
     world.hangs = {"meta1"}
     member, unit = cured(world)
     assert (unit.kills, world.moves, world.leader) == (1, [("meta1", "meta2")], "meta2")
-    noted = cures.read({key: value for key, (value, _) in world.kv.items() if key.startswith(cures.prefix("defaultCluster"))})
-    assert [one.member for one in noted] == ["name-meta1"]
-    assert "names itself the leader" in noted[0].why
+    [cure] = world.cures
+    assert cure.member == "name-meta1" and "names itself" in cure.why
 
 
 def test_a_successor_that_hangs_is_met_the_same_way(world):
@@ -387,28 +377,21 @@ def test_the_quorum_is_kept_where_others_are_down(world):
 
 def test_a_member_that_was_cured_too_often_is_left_for_a_human(world):
     world.hangs, world.leader = {"meta1"}, "meta2"
-    now = hung_member.now_ms()  # Read once: two cures of one moment would be one.
-    for number in range(hung_member.MOST):
-        world.put(cures.key("defaultCluster", now - number, "name-meta1"), cures.Cured("name-meta1", "now", "it hung").to_json())
-    with pytest.raises(TransferRefused, match="hangs again, after it was cured 6 times in the last 10 minutes"):
+    world.add_cures(*cures.MOST * ["meta1"])
+    with pytest.raises(TransferRefused, match="6 times"):
         cured(world)
 
 
 def test_another_member_s_cure_makes_room(world):
     """Breaks when a series of hangs that goes through several members ends a run as that of one sick member."""
     world.hangs, world.leader = {"meta1"}, "meta2"
-    now = hung_member.now_ms()
-    for number in range(hung_member.MOST + 1):
-        name = "name-meta2" if number == 1 else "name-meta1"
-        world.put(cures.key("defaultCluster", now - number, name), cures.Cured(name, "now", "it hung").to_json())
+    world.add_cures(*cures.MOST * ["meta1"], "meta2", "meta1")
     assert cured(world)[1].kills == 1
 
 
 def test_old_cures_do_not_count(world):
     world.hangs, world.leader = {"meta1"}, "meta2"
-    long_ago = hung_member.now_ms() - 700_000
-    for number in range(hung_member.MOST):
-        world.put(cures.key("defaultCluster", long_ago - number, "name-meta1"), cures.Cured("name-meta1", "then", "x").to_json())
+    world.add_cures(*cures.MOST * ["meta1"], age=700)
     assert cured(world)[1].kills == 1
 
 

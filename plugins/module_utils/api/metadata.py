@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""HoraeMeta's own keys and values in etcd (server/member/member.go and server/storage/key_path.go). Pure."""
+
+from __future__ import annotations
+
+from typing import Optional, Tuple
+
+
+def leader_key(root_path: str) -> str:
+    return "%s/members/leader" % root_path
+
+
+def map_version_key(root_path: str) -> str:
+    """Return the key of the shard map's latest version, with a placeholder for the cluster ID."""
+    return "%s/v1/cluster/%%020d/cluster_view/latest_version" % root_path
+
+
+def nodes_prefix(root_path: str, cluster_id: int) -> str:
+    """Return the prefix of the data nodes' records, which change with each heartbeat."""
+    return "%s/v1/cluster/%020d/node/" % (root_path, cluster_id)
+
+
+def leader_id(value: bytes) -> int:
+    """Return the member ID in the leader key, whose fields are name, ID, endpoint and priority. Raises ValueError."""
+    member_id = number_field(value, 2)
+    if member_id is None:
+        raise ValueError("the leader key contains no member ID")
+    return member_id
+
+
+def number_field(value: bytes, field_number: int) -> Optional[int]:
+    """Return an integer field of a protobuf message, or None if it can't be read."""
+    at = 0
+    try:
+        while at < len(value):
+            field, at = _varint(value, at)
+            if field & 7 == 0:
+                number, at = _varint(value, at)
+                if field >> 3 == field_number:
+                    return number
+            elif field & 7 == 2:
+                length, at = _varint(value, at)
+                at += length
+            else:
+                return None
+    except IndexError:
+        return None
+    return None
+
+
+def _varint(value: bytes, at: int) -> Tuple[int, int]:
+    number = shift = 0
+    while value[at] & 128:
+        number |= (value[at] & 127) << shift
+        at, shift = at + 1, shift + 7
+    return number | value[at] << shift, at + 1
