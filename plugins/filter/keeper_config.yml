@@ -62,5 +62,7 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The options C(files), C(links) and C(environment) of M(horaedb.cluster.daemon), and C(config), the content of the keeper's file.
+    description:
+      - The options C(configs), C(files), C(links) and C(environment) of M(horaedb.cluster.daemon), and C(config), the content of the keeper's file.
+      - C(configs) contains that file and the keeper's program.
     type: dict

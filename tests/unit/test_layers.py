@@ -76,7 +76,10 @@ LAYERS: Mapping[str, tuple[str, ...]] = {
     "plugin_utils.render": (
         "module_utils.common",
         "module_utils.model",
+        "module_utils.api",
         "module_utils.records",
+        "module_utils.health",
+        "module_utils.leadership",
         "module_utils.service",
         "plugin_utils.schema",
     ),

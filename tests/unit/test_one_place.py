@@ -10,7 +10,6 @@ from collections.abc import Iterator
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# The shard keeper runs by itself on a host, from its own three files.
 PLUGINS = ROOT / "plugins"
 
 PATHS = {
@@ -32,10 +31,10 @@ def paths(source: str) -> Iterator[tuple[str, str]]:
 
 def test_the_paths_of_an_api_stand_in_its_file() -> None:
     found = [
-        "%s: %s belongs into %s" % (path.relative_to(PLUGINS), text, home)
-        for path in sorted(PLUGINS.rglob("*.py"))
+        "%s: %s belongs into %s" % (path.relative_to(ROOT), text, home)
+        for path in sorted([*PLUGINS.rglob("*.py"), *ROOT.glob("roles/*/files/*.py")])
         for home, text in paths(path.read_text(encoding="utf-8"))
-        if str(path.relative_to(PLUGINS)) != home
+        if path != PLUGINS / home
     ]
     assert found == []
 

@@ -2,17 +2,22 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The configuration of the shard keeper of one member, from the model. Pure. The keeper itself is in roles/shard_keeper."""
+"""The configuration of the shard keeper of one member, from the model. The keeper itself is in roles/shard_keeper."""
 
 from __future__ import annotations
 
 import hashlib
+import json
 from dataclasses import dataclass
 from typing import Any, Dict, List, Mapping, Sequence, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.units import seconds
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import ROUTED_TIMEOUT
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.handover import YOUNG
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.heartbeats import longest_period
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures, operation_lock
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import program_files
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.systemd_unit import host_files
 
 NAME = "horaedb-shard-keeper"
@@ -21,24 +26,22 @@ RESTART_REQUEST = "/run/%s/restart-horaemeta" % NAME
 KILL_REQUEST = "/run/%s/kill-horaemeta" % NAME
 
 _SYSTEMD = "/etc/systemd/system/"
-# Seconds. A younger process was started after the request to kill the old one.
-_YOUNG = 3
 
 # A constant of HoraeMeta: seconds after a node's last heartbeat.
 FORGOTTEN = 10.0
 # Seconds from the decision to move the leadership until the move must be complete: two attempts of a request, and the move.
 ROOM = 2.0
-# Seconds. The prototype was measured with a poll every 0.5 s. A healthy node answers within milliseconds.
+# Seconds. The time between two polls.
 INTERVAL = 0.5
-REQUEST_TIMEOUT = 1.0
 # Seconds between two moves, and seconds that a running node's shard may be missing in the shard map in dynamic topology.
 PAUSE = 5.0
 UNMAPPED = 10.0
 
 
 def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return the options of the module `daemon` for the keeper on a member's host: `config`, `files`, `links` and `environment`.
+    """Return the options of the module `daemon` for the keeper on a member's host: `configs`, `files`, `links` and `environment`.
 
+    `config` is the content of keeper.json.
     `spec`: port, silence, silence_locked, user, state_dir, log_dir. Raises ValueError if the host has no member.
     """
     member = topology.member(host)
@@ -49,31 +52,33 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
     alone = len(topology.members) == 1
     helpers = [_kill(), _restart()] if alone else [_kill()]
     units = [unit for helper in helpers for unit in helper.units]
+    settings = {
+        "cluster": topology.cluster,
+        "topology_type": topology.topology_type,
+        "member": member.name,
+        "members": [{"name": m.name, "api": m.api.url, "etcd": m.etcd.url, "client_url": m.client_url} for m in topology.members],
+        "nodes": {node.name: node.http.url for node in topology.nodes},
+        "lock_key": operation_lock.key(topology.cluster),
+        "root_path": topology.root_path,
+        "leader_key": metadata.leader_key(topology.root_path),
+        "view_key": metadata.map_version_key(topology.root_path),
+        "cures_prefix": cures.prefix(topology.cluster),
+        "silence": silence,
+        "silence_locked": silence_locked,
+        "unmapped": UNMAPPED,
+        "pause": PAUSE,
+        "interval": INTERVAL,
+        "timeout": ROUTED_TIMEOUT,
+        "port": int(spec["port"]),
+        "metrics_file": "%s/shard_keeper.prom" % spec["state_dir"],
+        "addresses_file": "%s/node_addresses.json" % spec["state_dir"],
+        "restart_file": RESTART_REQUEST if alone else "",
+        "kill_file": KILL_REQUEST,
+    }
+    texts = {**program_files(), "keeper.json": json.dumps(settings, indent=4, sort_keys=True)}
     return {
-        "config": {
-            "cluster": topology.cluster,
-            "topology_type": topology.topology_type,
-            "member": member.name,
-            "members": [{"name": m.name, "api": m.api.url, "etcd": m.etcd.url, "client_url": m.client_url} for m in topology.members],
-            "nodes": {node.name: node.http.url for node in topology.nodes},
-            "lock_key": operation_lock.key(topology.cluster),
-            # HoraeMeta's leader key (server/member/member.go, formatLeaderKey).
-            "leader_key": "%s/members/leader" % topology.root_path,
-            # HoraeMeta's key, with a placeholder for the cluster ID (server/storage/key_path.go, makeClusterViewLatestVersionKey).
-            "view_key": "%s/v1/cluster/%%020d/cluster_view/latest_version" % topology.root_path,
-            "cures_prefix": cures.prefix(topology.cluster),
-            "silence": silence,
-            "silence_locked": silence_locked,
-            "unmapped": UNMAPPED,
-            "pause": PAUSE,
-            "interval": INTERVAL,
-            "timeout": REQUEST_TIMEOUT,
-            "port": int(spec["port"]),
-            "metrics_file": "%s/shard_keeper.prom" % spec["state_dir"],
-            "addresses_file": "%s/node_addresses.json" % spec["state_dir"],
-            "restart_file": RESTART_REQUEST if alone else "",
-            "kill_file": KILL_REQUEST,
-        },
+        "config": settings,
+        "configs": [{"name": name, "content": text} for name, text in texts.items()],
         "files": host_files(NAME, spec["user"], [spec["state_dir"]], spec["log_dir"]) + units,
         # Starts and stops the path units together with the keeper.
         "links": [
@@ -86,8 +91,8 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
 
 def _silences(topology: Topology, silence: float, silence_locked: float) -> Tuple[float, float]:
     """Limit the configured times: a healthy node must not count as silent, and a silent node must be protected before its shards are forgotten."""
-    least = INTERVAL + REQUEST_TIMEOUT
-    most = FORGOTTEN - ROOM - max((seconds(node.lease) * 2 / 3 for node in topology.nodes), default=0.0)
+    least = INTERVAL + ROUTED_TIMEOUT
+    most = FORGOTTEN - ROOM - longest_period(topology)
     bounded = max(least, min(silence, most))
     return bounded, max(bounded, min(silence_locked, most))
 
@@ -114,7 +119,7 @@ class _Helper:
     def units(self) -> List[Dict[str, str]]:
         path = [
             "[Unit]",
-            "Description=Waits for the shard keeper's wish to %s" % self.waits_for,
+            "Description=Waits for the shard keeper's request to %s" % self.waits_for,
             "PartOf=%s.service" % NAME,
             "",
             "[Path]",
@@ -146,7 +151,7 @@ def _restart() -> _Helper:
         "restart",
         RESTART_REQUEST,
         "restart HoraeMeta",
-        "Restarts HoraeMeta, so that it forgets no data node that it heard before",
+        "Restarts HoraeMeta, so that it doesn't expire a silent data node",
         # A member that an operator has stopped stays stopped.
         ("ExecStart=/bin/systemctl try-restart horaemeta.service",),
     )
@@ -162,7 +167,7 @@ def _kill() -> _Helper:
         # Field 22 of the process's stat is its start time in 1/100 s after the boot. Field 2 is its name in brackets, which may contain anything.
         "start() { read -r stat < /proc/$1/stat; set -- ${stat##*) }; echo ${20}; }",
         "pid=$(systemctl show --property=MainPID --value horaemeta.service)",
-        'if [ -r "/proc/$pid/stat" ] && [ $(($(start $$) - $(start "$pid"))) -ge %d ]' % (_YOUNG * 100),
+        'if [ -r "/proc/$pid/stat" ] && [ $(($(start $$) - $(start "$pid"))) -ge %d ]' % (YOUNG * 100),
         "then exec systemctl kill --signal=SIGKILL horaemeta.service; fi",
     )
     return _Helper(

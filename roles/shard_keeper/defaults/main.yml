@@ -1,9 +1,9 @@
 ---
-# Plain values only: the model reads them too, in plays where the role is not (plugins/plugin_utils/inventory/variables.py).
+# Plain values only: the model reads them too, in plays without this role (plugins/plugin_utils/inventory/variables.py).
 shard_keeper_enabled: true
 # Seconds of a data node's silence after which the leadership is moved. HoraeMeta forgets it 10 s after its last heartbeat.
 shard_keeper_silence: 2.5
-# While a playbook holds the operation lock, which protects its own restarts after 4 s; where the only member is restarted; and for a node that comes and goes.
+# The same while a playbook holds the operation lock, with a single member, and for a data node that has recently caused a move.
 shard_keeper_silence_locked: 6.0
 shard_keeper_port: 12380
 shard_keeper_package: python3
@@ -14,7 +14,7 @@ shard_keeper_log_dir: /var/log/horaedb-shard-keeper
 shard_keeper_user: horaedb-keeper
 shard_keeper_keep_generations: 3
 shard_keeper_ready_timeout: 30
-# It has a thread for each data node and for each member.
+# The keeper has a thread for each data node and for each member.
 shard_keeper_memory_max: 256M
 shard_keeper_cpu_quota: 50%
 shard_keeper_tasks_max: 1024

@@ -12,12 +12,16 @@ import json
 import math
 from dataclasses import dataclass, field
 from typing import Dict, FrozenSet, List, Mapping, Optional, Tuple
+from urllib.parse import urlsplit
+
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import PolledPlace
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.handover import Candidate, successors
 
 STANDBY, IDLE, WATCH, MOVE, RESTART = "standby", "idle", "watch", "move", "restart"
 STATIC, DYNAMIC = "static", "dynamic"
+# Results of the filter keeper_config that the keeper derives itself, from `root_path` and `cluster`.
+DERIVED_KEYS = ("leader_key", "view_key", "cures_prefix")
 
-# Log entries. Members are read at slightly different times, so a member in sync may be a few entries behind. After an absence it is hundreds behind.
-SYNC_SLACK = 100
 # Seconds after which a member's answer is outdated. The member may have failed together with the data node.
 FRESH = 2.0
 # Seconds for a requested move of the leadership to become visible. A move takes 0.2 s.
@@ -34,13 +38,19 @@ FLAPS = 600.0
 @dataclass(frozen=True)
 class Member:
     name: str
-    api: str
-    etcd: str
-    client_url: str
+    api: PolledPlace
+    etcd: PolledPlace
+    advertised: PolledPlace
+
+    @classmethod
+    def at(cls, name: str, api: str, etcd: str, client_url: str) -> Member:
+        """Create a member from its entry in the configuration. Equal URLs share a place, so that they change their port together."""
+        places = {url: PolledPlace(url, keep_alive=True) for url in (api, etcd, client_url)}
+        return cls(name, places[api], places[etcd], places[client_url])
 
     def is_at(self, url: str) -> bool:
         """Return whether HoraeMeta's `url` belongs to this member."""
-        return bool(url) and url.rstrip("/") in (self.client_url.rstrip("/"), self.etcd.rstrip("/"))
+        return bool(url) and url.rstrip("/") in (self.advertised.url.rstrip("/"), self.etcd.url.rstrip("/"))
 
 
 @dataclass(frozen=True)
@@ -51,11 +61,9 @@ class Settings:
     topology_type: str
     member: Member
     others: Tuple[Member, ...]
-    nodes: Mapping[str, str]
+    nodes: Mapping[str, PolledPlace]
+    root_path: str
     lock_key: str
-    leader_key: str
-    view_key: str
-    cures_prefix: str
     silence: float
     silence_locked: float
     unmapped: float
@@ -72,8 +80,9 @@ class Settings:
     def read(cls, text: str) -> Settings:
         """Parse the configuration file. Raises ValueError with a sentence."""
         try:
-            data = dict(json.loads(text))
-            members = [Member(**member) for member in data.pop("members")]
+            data = {key: value for key, value in json.loads(text).items() if key not in DERIVED_KEYS}
+            members = [Member.at(**member) for member in data.pop("members")]
+            data["nodes"] = {node: PolledPlace(url) for node, url in data["nodes"].items()}
             name = data.pop("member")
             own = [member for member in members if member.name == name]
             if len(own) != 1:
@@ -92,6 +101,16 @@ class Settings:
         except (AttributeError, KeyError, TypeError) as error:
             raise ValueError("%s: %s" % (type(error).__name__, error)) from None
 
+    @property
+    def members(self) -> Tuple[Member, ...]:
+        return (self.member, *self.others)
+
+    def configured_url(self, url: str) -> str:
+        """Return the configured form of a client URL. Members refer to each other by the URL at their start, which may have another port."""
+        moved = [place.url for member in self.members for place in (member.advertised, member.etcd) if url and place.former == url]
+        same_host = [member.advertised.url for member in self.members if urlsplit(member.advertised.url).hostname == urlsplit(url).hostname]
+        return moved[0] if moved else same_host[0] if len(same_host) == 1 else url
+
 
 @dataclass(frozen=True)
 class LeaderKey:
@@ -102,15 +121,15 @@ class LeaderKey:
 
 
 @dataclass(frozen=True)
-class Own:
+class OwnState:
     """The state of this host's member. Fields with a default are only read if it leads etcd or reports itself as leader.
 
-    `hangs`: it reports itself as leader, but its list of clusters timed out. `took`: seconds of the slowest request that doesn't need the clusters,
+    `hangs`: it reports itself as leader, but its list of clusters timed out. `latency`: seconds of the slowest request that doesn't need the clusters,
     which also takes long on an overloaded machine. `behind`: versions of the shard map that are in its etcd, but unknown to HoraeMeta.
     `heartbeats`: data node -> revision of its record in etcd, which changes with each heartbeat. Only read while a data node doesn't answer.
     """
 
-    asked: float
+    at: float
     id: int
     etcd_leader: int
     term: int
@@ -122,7 +141,7 @@ class Own:
     locked: bool = False
     hangs: bool = False
     behind: int = 0
-    took: float = 0.0
+    latency: float = 0.0
     key: Optional[LeaderKey] = None
     heartbeats: Mapping[str, int] = field(default_factory=dict)
 
@@ -136,24 +155,12 @@ class Own:
 
 
 @dataclass(frozen=True)
-class Other:
+class OtherState:
     """The state of another member. `at`: time of the request."""
 
     at: float
     etcd_leader: int
-    applied: int
-    voting: bool
-    healthy: bool
-    # It reports itself as leader, either for a moment after it was leader, or because it hung as leader and was never restarted.
-    names_itself: bool = False
-    # It reports a leader. A member whose host has a new address can't read the leader key. It reports no leader and can't lead.
-    follows: bool = True
-
-    def fit(self, now: float, own: Own) -> bool:
-        """Return whether it can take over from this host's member, which leads etcd."""
-        fresh = now - self.at <= FRESH
-        synced = self.etcd_leader == own.id and own.applied - self.applied <= SYNC_SLACK
-        return fresh and synced and self.healthy and self.voting and not self.names_itself
+    candidate: Candidate
 
 
 @dataclass(frozen=True)
@@ -174,7 +181,7 @@ class Node:
     """The observations of a data node. `answered`: its last answer. `failing`: the first failure after that.
 
     `back`: start of the current series of answers. `steady`: this series is so long that the last heartbeat can't be much older than the last answer.
-    `cost`: when it was last silent for long enough to cause a move. `heartbeat`: revision of its record in etcd since it stopped answering, else 0.
+    `caused_move`: when it was last silent for long enough to cause a move. `heartbeat`: revision of its record in etcd since it stopped answering, else 0.
     `beating`: it has sent heartbeats to this leader since then.
     """
 
@@ -182,7 +189,7 @@ class Node:
     failing: Optional[float] = None
     back: float = -math.inf
     steady: bool = True
-    cost: float = -math.inf
+    caused_move: float = -math.inf
     error: str = ""
     ready: FrozenSet[int] = frozenset()
     heartbeat: int = 0
@@ -196,16 +203,16 @@ class Keeper:
         self._settings = settings
         self._settle = settle
         self.nodes = {name: Node() for name in settings.nodes}
-        self._own: Optional[Own] = None
-        self._own_trouble = "it was not asked yet"
-        self._others: Dict[str, Other] = {}
+        self._own: Optional[OwnState] = None
+        self._own_failure = "it hasn't been polled yet"
+        self._others: Dict[str, OtherState] = {}
         # Silence before this time was caused by this process, not by the node.
         self._awake = now
         self._stepped = now
         # etcd's term identifies a leadership. `_since`: earliest possible start of the current one; None if it is older than this process.
         self._term: Optional[int] = None
         self._since: Optional[float] = None
-        self._looked: Optional[float] = None
+        self._polled_at: Optional[float] = None
         # HoraeMeta may not notice if etcd immediately elects it again, and then still knows the data nodes that sent it heartbeats. A single member
         # counts as a new leader in this case, because it is restarted instead of a move.
         self._remembers = False
@@ -213,10 +220,10 @@ class Keeper:
         self._wait_until = now
         self._failures = 0
         self._targets_failed: Dict[str, int] = {}
-        self._seen_mapped: Dict[int, None] = {}
+        self._once_mapped: Dict[int, None] = {}
         self._unmapped: Dict[Tuple[str, int], float] = {}
         self.counts = {"move_done": 0, "move_failed": 0, "restart_done": 0, "restart_failed": 0}
-        self.decision = Decision(IDLE, "nothing was seen yet")
+        self.decision = Decision(IDLE, "no poll has finished yet")
 
     # Observations
 
@@ -235,31 +242,31 @@ class Keeper:
         if node.failing is None:
             node.failing = now
 
-    def other(self, name: str, seen: Optional[Other]) -> None:
-        if seen is None:
+    def other(self, name: str, state: Optional[OtherState]) -> None:
+        if state is None:
             self._others.pop(name, None)
         else:
-            self._others[name] = seen
+            self._others[name] = state
 
-    def own(self, seen: Optional[Own], trouble: str = "") -> None:
+    def own(self, state: Optional[OwnState], failure: str = "") -> None:
         """Record the state of this host's member. Without an answer, assume the same leader, which still knows its data nodes."""
-        self._own, self._own_trouble = seen, trouble
-        if seen is None:
+        self._own, self._own_failure = state, failure
+        if state is None:
             return
-        if seen.etcd_leader and not seen.leads_etcd:
+        if state.etcd_leader and not state.leads_etcd:
             self._remembers = False
-        term = seen.term if seen.leads_etcd else None
+        term = state.term if state.leads_etcd else None
         if term != self._term:
             if term is not None and not (self._remembers and self._settings.others):
-                self._since = self._looked
+                self._since = self._polled_at
             self._term, self._took_over = term, None
-            self._targets_failed, self._seen_mapped, self._unmapped = {}, {}, {}
-            self._wait_until, self._failures = seen.asked, 0
-        self._remembers = self._remembers or seen.leads_etcd
-        self._looked = seen.asked
-        for name, revision in seen.heartbeats.items():
+            self._targets_failed, self._once_mapped, self._unmapped = {}, {}, {}
+            self._wait_until, self._failures = state.at, 0
+        self._remembers = self._remembers or state.leads_etcd
+        self._polled_at = state.at
+        for name, revision in state.heartbeats.items():
             if name in self.nodes:
-                self._heartbeat(self.nodes[name], revision, seen.asked)
+                self._heartbeat(self.nodes[name], revision, state.at)
 
     def _heartbeat(self, node: Node, revision: int, now: float) -> None:
         """Record a heartbeat. It proves that a node without HTTP answers is alive, and that this leader knows it."""
@@ -270,11 +277,11 @@ class Keeper:
             node.beating = True
         node.heartbeat = revision
 
-    def unanswered(self) -> bool:
+    def has_failing_node(self) -> bool:
         """Return whether a data node doesn't answer, so that the heartbeats must be read."""
         return any(node.failing is not None for node in self.nodes.values())
 
-    def leading(self) -> bool:
+    def is_leading(self) -> bool:
         """Return whether etcd and HoraeMeta both report this member as leader. They differ for a moment at every change."""
         own = self._own
         return own is not None and own.leads_etcd and own.names(self._settings.member)
@@ -286,7 +293,7 @@ class Keeper:
             return 0.0
         return now - (self._awake if node.answered is None else max(self._awake, node.answered))
 
-    def silent(self, name: str, now: float, locked: bool) -> bool:
+    def is_silent(self, name: str, now: float, locked: bool) -> bool:
         """Return whether the data node has been silent for too long.
 
         The node gets the longest safe time if only its heartbeats arrive (every 2 s), if a playbook may be restarting it, if a single
@@ -294,11 +301,11 @@ class Keeper:
         that the leader may have received none of its heartbeats in between.
         """
         settings, node = self._settings, self.nodes[name]
-        again = node.answered is not None and node.cost < node.answered and now - node.cost < FLAPS
+        again = node.answered is not None and node.caused_move < node.answered and now - node.caused_move < FLAPS
         patient = locked or node.beating or node.steady and (again or not settings.others)
         return self.silence(name, now) >= (settings.silence_locked if patient else settings.silence)
 
-    def heard(self, name: str) -> bool:
+    def can_expire(self, name: str) -> bool:
         """Return whether this leader may have received heartbeats from the silent node. Only then will it forget the node.
 
         The node was dead at the latest when the first request failed. If this leadership began later, the leader never received a heartbeat.
@@ -334,12 +341,12 @@ class Keeper:
     def _decide(self, now: float) -> Decision:
         settings, own = self._settings, self._own
         if own is None:
-            return Decision(IDLE, "member %s doesn't answer: %s" % (settings.member.name, self._own_trouble), "own")
-        if now - own.asked > FRESH + settings.timeout:
-            return Decision(IDLE, "member %s has not answered for %.1f s" % (settings.member.name, now - own.asked), "own")
+            return Decision(IDLE, "member %s doesn't answer: %s" % (settings.member.name, self._own_failure), "own")
+        if now - own.at > FRESH + settings.timeout:
+            return Decision(IDLE, "member %s has not answered for %.1f s" % (settings.member.name, now - own.at), "own")
         if not own.etcd_leader:
             return Decision(IDLE, "there is no leader: the quorum is lost, or an election is going on", "quorum")
-        if not self.leading():
+        if not self.is_leading():
             if own.leads_etcd:
                 leader = "HoraeMeta names %s" % own.leader_url if own.leader_url else "HoraeMeta has no leader yet"
                 return Decision(IDLE, "member %s leads etcd, and %s" % (settings.member.name, leader), "disagree")
@@ -357,35 +364,35 @@ class Keeper:
         due = self._silent(now, own) if settings.topology_type == STATIC else self._missing(now, own)
         return due if due.do == WATCH else self._act(now, own, due, self._took_over)
 
-    def _silent(self, now: float, own: Own) -> Decision:
+    def _silent(self, now: float, own: OwnState) -> Decision:
         """Static topology: find mapped nodes that are silent and that this leader would forget."""
         mapped = sorted({name for names in own.view.values() for name in names if name in self.nodes})
-        silent = [name for name in mapped if self.silent(name, now, own.locked)]
+        silent = [name for name in mapped if self.is_silent(name, now, own.locked)]
         for name in silent:
-            self.nodes[name].cost = now
-        due = [name for name in silent if self.heard(name)]
+            self.nodes[name].caused_move = now
+        due = [name for name in silent if self.can_expire(name)]
         if due:
             reason = ", ".join("%s has been silent for %.1f s (%s)" % (n, self.silence(n, now), self.nodes[n].error) for n in due)
             return Decision(MOVE, reason, "silent " + " ".join(due))
         if silent:
-            reason = "silent since before this leadership, so never heard by it and safe: %s" % ", ".join(silent)
+            reason = "silent since before this leadership, so the leader won't expire it: %s" % ", ".join(silent)
             return Decision(WATCH, reason, "safe " + " ".join(silent))
         strangers = sorted({name for names in own.view.values() for name in names} - set(self.nodes))
         if strangers:
             return Decision(WATCH, "mapped and not in this keeper's configuration: %s" % ", ".join(strangers), "strangers")
         return Decision(WATCH, "%d mapped data nodes answer" % len(mapped), "well")
 
-    def _missing(self, now: float, own: Own) -> Decision:
+    def _missing(self, now: float, own: OwnState) -> Decision:
         """Dynamic topology: find shards that a running node serves but that have disappeared from the shard map under this leader.
 
         A new leader adds the shards that the nodes report within 2 s. Shards that were never in the map don't need a move.
         """
-        self._seen_mapped.update(dict.fromkeys(own.view))
+        self._once_mapped.update(dict.fromkeys(own.view))
         missing = {
             (name, shard)
             for name, node in self.nodes.items()
             for shard in (node.ready if node.failing is None else ())
-            if shard not in own.view and (shard in self._seen_mapped or self._since is None)
+            if shard not in own.view and (shard in self._once_mapped or self._since is None)
         }
         self._unmapped = {key: self._unmapped.get(key, now) for key in missing}
         due = sorted(key for key, since in self._unmapped.items() if now - since >= self._settings.unmapped)
@@ -393,28 +400,27 @@ class Keeper:
             return Decision(WATCH, "%d shards are mapped" % len(own.view), "well")
         reason = ", ".join("shard %d is Ready on %s and missing in the map" % (shard, name) for name, shard in due)
         if own.locked:
-            return Decision(WATCH, "%s; a playbook is at work on the cluster and judges that itself" % reason, "locked")
+            return Decision(WATCH, "%s; a playbook holds the operation lock and handles this" % reason, "locked")
         return Decision(MOVE, reason, "missing " + str(due))
 
-    def _act(self, now: float, own: Own, due: Decision, took_over: float) -> Decision:
+    def _act(self, now: float, own: OwnState, due: Decision, took_over: float) -> Decision:
         settings = self._settings
         young = settings.pause - (now - took_over)
         if young > 0:
             return Decision(WATCH, "%s; this leadership is young, %.1f s to wait" % (due.why, young), "young " + due.about)
         if now < self._wait_until:
-            return Decision(WATCH, "%s; waiting for what was done about it" % due.why, "wait " + due.about)
+            return Decision(WATCH, "%s; waiting for the last action to take effect" % due.why, "wait " + due.about)
         if not settings.others:
             if due.about.startswith("missing") or not settings.restart_file:
-                return Decision(IDLE, "%s, and there is no other member that could lead" % due.why, "nobody " + due.about)
-            return Decision(RESTART, "%s: the only member is to be restarted" % due.why, due.about)
-        fit = self.fit(now, own)
-        if not fit:
-            return Decision(IDLE, "%s, and no other member is healthy, voting and in sync" % due.why, "nobody " + due.about)
-        target = min(fit, key=lambda name: self._targets_failed.get(name, 0))
-        return Decision(MOVE, "%s: the leadership is to go to %s" % (due.why, target), due.about, target)
+                return Decision(IDLE, "%s, and there is no other member that could lead" % due.why, "no target " + due.about)
+            return Decision(RESTART, "%s: restarting the only member" % due.why, due.about)
+        targets = self.targets(now, own)
+        if not targets:
+            return Decision(IDLE, "%s, and no other member is healthy, voting and in sync" % due.why, "no target " + due.about)
+        target = min(targets, key=lambda name: self._targets_failed.get(name, 0))
+        return Decision(MOVE, "%s: moving the leadership to %s" % (due.why, target), due.about, target)
 
-    def fit(self, now: float, own: Own) -> List[str]:
-        """Return the other members that can take over. Members that report no leader are only returned if there is no other choice."""
-        known = [(member.name, self._others.get(member.name)) for member in self._settings.others]
-        fit = [(name, other.follows) for name, other in known if other is not None and other.fit(now, own)]
-        return [name for name, follows in fit if follows] or [name for name, _follows in fit]
+    def targets(self, now: float, own: OwnState) -> List[str]:
+        """Return the other members that can take over from this host's member."""
+        states = [self._others[member.name] for member in self._settings.others if member.name in self._others]
+        return successors([state.candidate for state in states if now - state.at <= FRESH and state.etcd_leader == own.id], own.applied)

@@ -5,43 +5,35 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import time
 from dataclasses import dataclass
-from typing import List, Optional
+from typing import Callable, Optional
 
-from keeper_decisions import Settings
-from keeper_questions import CannotTell, Questions, Trouble, decoded, encoded, words
-from leader_watch import LIMIT, LIMIT_ALONE, WINDOW, Cure, Order, exhausted, superfluous
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, EtcdMember
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import Requests
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import handover
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures
+from keeper_decisions import SETTLE, Settings
+from keeper_reading import read_leaders
+from leader_watch import Order, Record
 
-# Seconds until a requested move of the leadership must be visible, and between two checks. A move takes 0.2 s.
-MOVED, LOOK = 2.0, 0.1
-# Seconds after the start of a hang until the member is killed even if etcd loses its quorum for about 20 s. A restarted member is back
-# after 4 s. After 10 s the hung member's inspector may delete shards from the shard map in etcd, because it receives no heartbeats.
-SPARED = 8.0
-UNFULFILLED = "%s is still there from the last time: look at horaedb-shard-keeper-kill.path"
-
-
-def revoke(settings: Settings, lease: int) -> str:
-    """Revoke the leader key's lease, which also deletes the key. Return why it failed, or an empty text.
-
-    The key isn't read again: the lease belongs to this key only, and if it has ended, the key is gone too.
-    """
-    try:
-        Questions(2 * settings.timeout).etcd(settings.member, "lease/revoke", {"ID": str(lease)})
-        return ""
-    except (CannotTell, Trouble) as error:
-        return str(error)
+# Seconds between two checks during a cure.
+INTERVAL = 0.1
+# Consecutive cures after which a member is only killed if another member leads. A single member gets cures.MOST, because only a kill ends its hang.
+MOST_AS_LEADER = 3
+PENDING = "the previous request %s still exists: check horaedb-shard-keeper-%s.path"
 
 
 @dataclass(frozen=True)
 class Outcome:
-    """The result of an action. `failure`: why it failed. `left`: why the member was given up. `noted`: the record in etcd. `remark`: a minor problem."""
+    """The result of an action. `failure`: why it failed. `left`: why the member was given up. `record`: the record in etcd. `remark`: a minor problem."""
 
     failure: str = ""
     left: str = ""
-    noted: Optional[Cure] = None
+    record: Optional[Record] = None
     remark: str = ""
 
 
@@ -52,32 +44,33 @@ def cure(settings: Settings, order: Order) -> Outcome:
     """
     member = settings.member
     try:
-        own = words(settings, Questions(settings.timeout))
+        own = read_leaders(settings)
         if not own.names(member) and not own.leads_etcd:
             return Outcome("member %s follows another leader again" % member.name)
         remark, leads = "", own.leads_etcd
         if leads:
             # A hung member must not keep the leadership even if the kill fails, for example because the helper unit is stopped or masked.
             remark = _hand_over(settings, order.target)
-            own = words(settings, Questions(settings.timeout))
+            own = read_leaders(settings)
             leads = own.etcd_leader in (0, own.id)
         if os.path.exists(settings.kill_file):
-            return Outcome("; ".join(filter(None, [UNFULFILLED % settings.kill_file, remark])))
+            return Outcome("; ".join(filter(None, [PENDING % (settings.kill_file, "kill"), remark])))
         now = time.time()
-        cures = read_cures(settings)
-        limit = LIMIT if settings.others else LIMIT_ALONE
+        keys = cures.list_keys(_own_etcd(settings), settings.cluster)
+        limit = MOST_AS_LEADER if settings.others else cures.MOST
         # Only killing a leader costs another election. A hung follower must always be killed, because its inspector may still run and delete the shards
         # of data nodes that send it no heartbeats.
-        if leads and exhausted(cures, member.name, int(now * 1000), limit, order.led):
-            facts = (limit, WINDOW / 60, "systemctl kill --signal=KILL horaemeta", member.name, "; " + remark if remark else "")
-            return Outcome(left="it was cured %d times in %d minutes and is left to you. By hand: `%s` on the host of %s%s" % facts)
-        if not leads and not _wait_for_quorum(settings, own.names(member), SPARED - order.since):
+        if leads and cures.count_recent(keys, member.name, order.led) >= limit:
+            facts = (limit, cures.PERIOD / 60, "systemctl kill --signal=KILL horaemeta", member.name, "; " + remark if remark else "")
+            return Outcome(left="it was cured %d times in %d minutes and needs an operator. Run `%s` on the host of %s%s" % facts)
+        if not leads and not _wait_for_quorum(settings, own.names(member), handover.SPARED - order.since):
             return Outcome("member %s was restarted while the keeper waited for the other members" % member.name)
-        noted = Cure(int(now * 1000), member.name, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now)), order.why)
-        write_cure(settings, noted, cures)
-        with open(settings.kill_file, "w", encoding="ascii"):
-            return Outcome(noted=noted, remark=remark)
-    except (CannotTell, OSError, Trouble, ValueError) as error:
+        key = cures.key(settings.cluster, int(now * 1000), member.name)
+        cured = cures.Cured(member.name, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now)), order.why)
+        cures.write(_own_etcd(settings), key, cured, keys)
+        failure = request_unit(settings.kill_file, "kill")
+        return Outcome(failure) if failure else Outcome(record=(key, cured), remark=remark)
+    except (CallFailed, ValueError) as error:
         return Outcome(str(error))
 
 
@@ -85,80 +78,71 @@ def _wait_for_quorum(settings: Settings, names_itself: bool, seconds: float) -> 
     """Wait up to `seconds` until the other members are a quorum or all healthy. Return False if this member no longer reports itself as leader."""
     end = time.monotonic() + seconds
     while time.monotonic() < end and not _can_be_spared(settings):
-        time.sleep(LOOK)
-        if names_itself and not words(settings, Questions(settings.timeout)).names(settings.member):
+        time.sleep(INTERVAL)
+        if names_itself and not read_leaders(settings).names(settings.member):
             return False
     return True
 
 
 def _can_be_spared(settings: Settings) -> bool:
-    healthy = 0
-    for other in settings.others:
-        with contextlib.suppress(CannotTell, Trouble):
-            healthy += Questions(settings.timeout).healthy(other)
+    healthy = sum(Requests().succeeds(Etcd(other.etcd, Client(settings.timeout)).health) for other in settings.others)
     return healthy == len(settings.others) or healthy > (len(settings.others) + 1) // 2
 
 
-def fence(settings: Settings) -> Outcome:
-    """Request to kill this host's member. There is no record, because its etcd is cut off."""
+def request_unit(path: str, unit: str) -> str:
+    """Create the file that starts root's unit `kill` or `restart`. Return why it failed, or an empty text."""
     try:
-        if os.path.exists(settings.kill_file):
-            return Outcome(UNFULFILLED % settings.kill_file)
-        with open(settings.kill_file, "w", encoding="ascii"):
-            return Outcome()
+        with open(path, "x", encoding="ascii"):
+            return ""
     except OSError as error:
-        return Outcome(str(error))
+        return PENDING % (path, unit) if isinstance(error, FileExistsError) else str(error)
 
 
 def _hand_over(settings: Settings, target: str) -> str:
     """Delete the leader key and move the leadership to `target`. If this fails, the election after the kill replaces it."""
     member = settings.member
     try:
-        kvs = Questions(settings.timeout).etcd(member, "kv/range", {"key": encoded(settings.leader_key)}).get("kvs", [])
-        failure = revoke(settings, int(kvs[0].get("lease", 0))) if kvs else ""
+        key = _own_etcd(settings).get(metadata.leader_key(settings.root_path))
+        failure = revoke(settings, key.lease) if key else ""
         if not target:
             return failure
-        Questions(2 * settings.timeout).hand_over(settings, target)
-        end = time.monotonic() + MOVED
+        move_leadership(settings, target)
+        end = time.monotonic() + SETTLE
         while time.monotonic() < end:
-            status = Questions(settings.timeout).status(member)
-            if int(status.get("leader", 0)) not in (0, int(status.get("header", {}).get("member_id", 0))):
+            status = _own_etcd(settings).status()
+            if status.leader_id not in (0, status.member_id):
                 return failure
-            time.sleep(LOOK)
+            time.sleep(INTERVAL)
         return "member %s received a request to move the leadership to %s but still has it" % (member.name, target)
-    except (CannotTell, Trouble, ValueError) as error:
+    except CallFailed as error:
         return str(error)
 
 
-def read_cures(settings: Settings) -> List[Cure]:
-    """Return the cures in etcd's order. Raises Trouble or CannotTell."""
-    prefix = settings.cures_prefix
-    body = {"key": encoded(prefix), "range_end": encoded(prefix[:-1] + chr(ord(prefix[-1]) + 1))}
-    body.update(sort_target="CREATE", sort_order="ASCEND")
-    found = []
-    for entry in Questions(settings.timeout).etcd(settings.member, "kv/range", body).get("kvs", []):
-        try:
-            found.append(Cure.read(decoded(entry["key"]).decode()[len(prefix) :], decoded(entry["value"]).decode()))
-        except (KeyError, ValueError):
-            # Ignore records of other programs.
-            continue
-    return found
+def move_leadership(settings: Settings, target: str) -> None:
+    """Request a move. All requests share one time limit, so that another target can be tried before shards are lost. Raises CallFailed."""
+    client = Client(2 * settings.timeout)
+    urls = [other.advertised.url for other in settings.others if other.name == target]
+
+    def is_target(entry: EtcdMember) -> bool:
+        return any(settings.configured_url(url) in urls for url in entry.client_urls)
+
+    handover.request_move(settings.member.api, settings.member.etcd, target, is_target, lambda: client)
 
 
-def write_cure(settings: Settings, made: Cure, known: List[Cure]) -> None:
-    """Write the record and delete the oldest ones beyond the limit. Raises Trouble or CannotTell."""
-    prefix = settings.cures_prefix
-    # Put the new record last, whatever its host's clock is: etcd can't write and delete a key in one transaction.
-    gone = superfluous([*(cure.name for cure in known if cure.name != made.name), made.name])
-    steps = [{"request_put": {"key": encoded(prefix + made.name), "value": encoded(made.value)}}]
-    steps += [{"request_delete_range": {"key": encoded(prefix + name)}} for name in gone]
-    Questions(settings.timeout).etcd(settings.member, "kv/txn", {"success": steps})
+def revoke(settings: Settings, lease: int) -> str:
+    """Revoke the leader key's lease. Return why it failed, or an empty text."""
+    return _failure_of(lambda: handover.revoke_leader_key(Etcd(settings.member.etcd, Client(2 * settings.timeout)), lease))
 
 
-def note(settings: Settings, cured: Cure) -> str:
-    """Record the duration of a cure. Return why it failed, or an empty text."""
-    try:
-        write_cure(settings, cured, [])
-        return ""
-    except (CannotTell, Trouble) as error:
-        return str(error)
+def update_record(settings: Settings, record: Record) -> str:
+    """Write the record of a cure again. Return why it failed, or an empty text."""
+    return _failure_of(lambda: cures.write(_own_etcd(settings), *record))
+
+
+def _failure_of(request: Callable[[], None]) -> str:
+    requests = Requests()
+    return "" if requests.succeeds(request) else requests.errors[0]
+
+
+def _own_etcd(settings: Settings) -> Etcd:
+    return Etcd(settings.member.etcd, Client(settings.timeout))

@@ -10,8 +10,8 @@ member, and the node can be away for any time.
 A new leader may also hang permanently, or not notice that it leads. If this host's member hangs, the keeper moves the leadership and kills the
 member. If the leader key names a member that can't lead, the keeper revokes its lease.
 
-Standard library only, Python 3.8 or newer. keeper_decisions.py and leader_watch.py decide, keeper_questions.py sends requests, leader_cure.py
-acts on hung members, places.py stores the daemons' addresses, and this file contains the service.
+keeper_decisions.py and leader_watch.py decide, keeper_reading.py polls, leader_cure.py acts, places.py stores the daemons' addresses, and this file
+contains the service. It needs only Python 3.8: plugin_utils/render/keeper_program.py installs the imported module_utils beside it.
 """
 
 from __future__ import annotations
@@ -24,12 +24,14 @@ import socketserver
 import sys
 import threading
 import time
+from functools import partial
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
-from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, WATCH, Decision, Keeper, Member, Own, Settings
-from keeper_questions import CannotTell, Questions, Trouble, ask_node, ask_other, ask_own
-from leader_cure import Outcome, cure, fence, note, revoke
-from leader_watch import CURE, FENCE, HUNG, LEFT, NOTE, NOTHING, REVOKE, LeaderWatch, Order
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, NotListening, NotSent
+from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, WATCH, Decision, Keeper, Member, OwnState, Settings
+from keeper_reading import read_other, read_own, read_ready_shards
+from leader_cure import Outcome, cure, move_leadership, request_unit, revoke, update_record
+from leader_watch import CURE, FENCE, HUNG, LEFT, NOTHING, RECORD, REVOKE, LeaderWatch, Order
 from places import Places
 
 METRICS_INTERVAL = 5.0
@@ -43,7 +45,7 @@ OWN = "own member"
 def act(settings: Settings, decision: Decision) -> str:
     """Carry out a decision. Return why it failed, or an empty text. Read the leader again first, because it may have changed."""
     try:
-        own = ask_own(settings)
+        own = read_own(settings)
         if own.hangs:
             return "member %s now hangs" % settings.member.name
         if not own.leads_etcd:
@@ -52,13 +54,10 @@ def act(settings: Settings, decision: Decision) -> str:
             # A leader that starts while the type is dynamic would run the dynamic scheduler, which moves shards away from their data.
             return "cluster %s now has %s topology" % (settings.cluster, own.topology_type)
         if decision.do == MOVE:
-            Questions(2 * settings.timeout).hand_over(settings, decision.target)
+            move_leadership(settings, decision.target)
             return ""
-        if os.path.exists(settings.restart_file):
-            return "%s is still there from the last time: look at horaedb-shard-keeper-restart.path" % settings.restart_file
-        with open(settings.restart_file, "w", encoding="ascii"):
-            return ""
-    except (CannotTell, OSError, Trouble, ValueError) as error:
+        return request_unit(settings.restart_file, "restart")
+    except (CallFailed, ValueError) as error:
         return str(error)
 
 
@@ -71,23 +70,23 @@ def metrics(keeper: Keeper, leadership: LeaderWatch, now: float) -> str:
     states = [('{state="%s"}' % state, float(keeper.decision.do == state)) for state in (STANDBY, IDLE, WATCH, MOVE, RESTART)]
     silences = [('{node="%s"}' % name, round(keeper.silence(name, now), 1)) for name in sorted(keeper.nodes)]
     rows = [
-        ("leading", "gauge", "Whether this host's member leads.", [("", float(keeper.leading()))]),
+        ("leading", "gauge", "Whether this host's member leads.", [("", float(keeper.is_leading()))]),
         ("state", "gauge", "The last decision.", states),
         ("node_silence_seconds", "gauge", "For how long a data node has not answered.", silences),
         ("last_look_seconds", "gauge", "Unix time of the last decision.", [("", float(int(time.time())))]),
         ("hung", "gauge", "Whether this host's member hangs.", [("", float(leadership.state(now) in (HUNG, LEFT)))]),
-        ("left", "gauge", "Whether it hangs, was cured too often and is left to a person.", [("", float(leadership.state(now) == LEFT))]),
+        ("left", "gauge", "Whether it hangs, was cured too often and needs an operator.", [("", float(leadership.state(now) == LEFT))]),
     ]
     counts = {**keeper.counts, **leadership.counts}
-    for what, name, text in (
+    for action, name, text in (
         (MOVE, "moves", "Leadership moves"),
         (RESTART, "restarts", "Restarts of the only member"),
         (CURE, "cures", "Kills of this host's member because it hung"),
-        (FENCE, "fences", "Kills of this host's member because it led on while it was cut off"),
+        (FENCE, "fences", "Kills of this host's member because it still led while it was cut off"),
         (REVOKE, "revokes", "Revoked leader keys of members that couldn't lead"),
     ):
-        results = [('{result="%s"}' % result, float(counts["%s_%s" % (what, result)])) for result in ("done", "failed")]
-        rows.append((name + "_total", "counter", text + " that were asked for.", results))
+        results = [('{result="%s"}' % result, float(counts["%s_%s" % (action, result)])) for result in ("done", "failed")]
+        rows.append((name + "_total", "counter", text + " that were requested.", results))
     lines = []
     for name, kind, text, samples in rows:
         lines += ["# HELP %s%s %s" % (prefix, name, text), "# TYPE %s%s %s" % (prefix, name, kind)]
@@ -101,7 +100,7 @@ class Log:
     def __init__(self) -> None:
         self._last: Dict[str, str] = {}
 
-    def say(self, text: str) -> None:
+    def write(self, text: str) -> None:
         try:
             sys.stdout.write("%s %s\n" % (time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), " ".join(text.split())))
             sys.stdout.flush()
@@ -113,7 +112,7 @@ class Log:
         if self._last.get(topic) != about:
             self._last[topic] = about
             if text:
-                self.say(text)
+                self.write(text)
 
 
 class Watch:
@@ -130,13 +129,13 @@ class Watch:
         self._keeper = Keeper(settings, time.monotonic(), 60.0 if dry else SETTLE)
         self._leadership = LeaderWatch(settings, time.monotonic())
         self._places = Places(settings)
-        self._asked: Dict[str, None] = {}
+        self._polled: Dict[str, None] = {}
         self._written = time.monotonic() - METRICS_INTERVAL
 
     def start(self) -> None:
-        jobs: List[Tuple[str, Callable[[], None]]] = [(OWN, self._look_own)]
-        jobs += [(name, self._look_node(name)) for name in self.settings.nodes]
-        jobs += [(member.name, self._look_other(member)) for member in self.settings.others]
+        jobs: List[Tuple[str, Callable[[], None]]] = [(OWN, self._poll_own)]
+        jobs += [(name, partial(self._poll_node, name)) for name in self.settings.nodes]
+        jobs += [(member.name, partial(self._poll_other, member)) for member in self.settings.others]
         for name, job in jobs:
             threading.Thread(target=self._poll, args=(name, job), daemon=True).start()
 
@@ -148,96 +147,93 @@ class Watch:
                 self.log.change("poll " + name, "", "")
             except Exception as error:
                 # The next request may succeed, and without its thread the host would no longer be checked.
-                self.log.change("poll " + name, str(error), "%s can't be judged: %s: %s" % (name, type(error).__name__, error))
-            self._asked[name] = None
+                self.log.change("poll " + name, str(error), "%s can't be polled: %s: %s" % (name, type(error).__name__, error))
+            self._polled[name] = None
             interval = self._leadership.interval(began) if name == OWN else self.settings.interval
             self.stop.wait(max(0.0, interval - (time.monotonic() - began)))
 
-    def _look_own(self) -> None:
+    def _poll_own(self) -> None:
         """Check this host's member and act on the result. There is only one request at a time, so that requests don't accumulate in a hung member."""
-        seen: Optional[Own] = None
-        trouble, gone = "it hangs: it names itself leader and doesn't answer", False
+        own: Optional[OwnState] = None
+        failure, gone = "it hangs: it names itself leader and doesn't answer", False
         with self._lock:
-            unanswered = self._keeper.unanswered()
+            has_failing_node = self._keeper.has_failing_node()
         try:
-            seen = ask_own(self.settings, heartbeats=unanswered)
-        except (CannotTell, Trouble, ValueError) as error:
-            trouble, gone = str(error), isinstance(error, Trouble) and error.gone
+            own = read_own(self.settings, heartbeats=has_failing_node)
+        except (CallFailed, ValueError) as error:
+            failure, gone = str(error), isinstance(error, NotListening)
         with self._lock:
             now = time.monotonic()
-            fit = self._keeper.fit(now, seen) if seen else []
-            self._keeper.own(None if seen and seen.hangs else seen, trouble)
-            self._leadership.look(seen, gone)
-            order = self._leadership.step(now, fit)
-            state, reason = self._leadership.state(now), self._leadership.says(now)
+            targets = self._keeper.targets(now, own) if own else []
+            self._keeper.own(None if own and own.hangs else own, failure)
+            self._leadership.observe(own, gone)
+            order = self._leadership.step(now, targets)
+            state, reason = self._leadership.state(now), self._leadership.describe(now)
         self.log.change("leadership", state, reason if state in (HUNG, LEFT) else "")
         if order.do != NOTHING and not self._once:
-            self._fulfil(order)
+            self._execute(order)
 
-    def _fulfil(self, order: Order) -> None:
-        if order.do == NOTE:
-            self._note_end(order)
+    def _execute(self, order: Order) -> None:
+        if order.do == RECORD:
+            self._record_recovery(order)
             return
         if self._dry:
             done = Outcome("dry run, nothing done")
         elif order.do == REVOKE:
             done = Outcome(revoke(self.settings, order.lease))
         elif order.do == FENCE:
-            done = fence(self.settings)
+            # There is no record, because the member's etcd is cut off.
+            done = Outcome(request_unit(self.settings.kill_file, "kill"))
         else:
             done = cure(self.settings, order)
         with self._lock:
             now = time.monotonic()
-            self._leadership.done(order, now, done.failure, done.left, done.noted)
-            state, reason = self._leadership.state(now), self._leadership.says(now)
+            self._leadership.done(order, now, done.failure, done.left, done.record)
+            state, reason = self._leadership.state(now), self._leadership.describe(now)
         if done.left:
             self.log.change("leadership", state, reason)
             return
-        what = "%s: %s" % (order.do, order.why)
+        action = "%s: %s" % (order.do, order.why)
         if order.do == CURE:
-            facts = (what, order.target or "whom etcd elects", self.settings.member.name)
-            what = "%s: the leadership is to go to %s, and %s is to be killed" % facts
+            facts = (action, order.target or "the member that etcd elects", self.settings.member.name)
+            action = "%s: moving the leadership to %s and killing %s" % facts
         result = "failed: " + done.failure if done.failure else "done" + (", but " + done.remark if done.remark else "")
         # Log repeated failures once, but every success.
-        self.log.change("order", "%s %s %s" % (order.do, order.target, result), "%s: %s" % (what, result))
+        self.log.change("order", "%s %s %s" % (order.do, order.target, result), "%s: %s" % (action, result))
         if not done.failure:
             self.log.change("order", "", "")
 
-    def _note_end(self, order: Order) -> None:
+    def _record_recovery(self, order: Order) -> None:
         with self._lock:
             now = time.monotonic()
-            cured = self._leadership.cured(now)
+            record = self._leadership.cured(now)
             self._leadership.done(order, now, "")
-        if cured is not None:
-            failure = note(self.settings, cured)
-            remark = ", which couldn't be noted: " + failure if failure else ""
-            self.log.say("cure: member %s is well again after %g s%s" % (cured.member, cured.seconds, remark))
+        if record is not None:
+            failure, cured = update_record(self.settings, record), record[1]
+            remark = ", which couldn't be recorded: " + failure if failure else ""
+            self.log.write("cure: member %s is healthy again after %g s%s" % (cured.member, cured.seconds, remark))
 
-    def _look_node(self, name: str) -> Callable[[], None]:
-        def look() -> None:
-            try:
-                ready = ask_node(self.settings, self.settings.nodes[name])
-            except Trouble as error:
-                with self._lock:
-                    self._keeper.failed(name, time.monotonic(), str(error))
-                return
+    def _poll_node(self, name: str) -> None:
+        try:
+            ready = read_ready_shards(self.settings, self.settings.nodes[name])
+        except CallFailed as error:
+            if isinstance(error, NotSent):
+                raise
             with self._lock:
-                self._keeper.answered(name, time.monotonic(), ready)
+                self._keeper.failed(name, time.monotonic(), str(error))
+            return
+        with self._lock:
+            self._keeper.answered(name, time.monotonic(), ready)
 
-        return look
-
-    def _look_other(self, member: Member) -> Callable[[], None]:
-        def look() -> None:
-            with self._lock:
-                needed = self._leadership.leads_etcd
-            try:
-                seen = ask_other(self.settings, member) if needed else None
-            except (CannotTell, Trouble, ValueError):
-                seen = None
-            with self._lock:
-                self._keeper.other(member.name, seen)
-
-        return look
+    def _poll_other(self, member: Member) -> None:
+        with self._lock:
+            needed = self._leadership.leads_etcd
+        try:
+            state = read_other(self.settings, member) if needed else None
+        except (CallFailed, ValueError):
+            state = None
+        with self._lock:
+            self._keeper.other(member.name, state)
 
     def step(self) -> Decision:
         with self._lock:
@@ -247,7 +243,7 @@ class Watch:
         self.log.change("decision", decision.do + decision.about + again, "%s: %s" % (decision.do, decision.why))
         if acts:
             failure = "" if self._dry else act(self.settings, decision)
-            self.log.say("%s: %s" % (decision.do, "failed: " + failure if failure else "dry run, nothing done" if self._dry else "done"))
+            self.log.write("%s: %s" % (decision.do, "failed: " + failure if failure else "dry run, nothing done" if self._dry else "done"))
             with self._lock:
                 self._keeper.done(time.monotonic(), failure)
         return decision
@@ -260,12 +256,12 @@ class Watch:
         with self._lock:
             now, keeper = time.monotonic(), self._keeper
             lines = ["%s: %s" % (keeper.decision.do, keeper.decision.why)]
-            lines.append("leadership: %s: %s" % (self._leadership.state(now), self._leadership.says(now)))
+            lines.append("leadership: %s: %s" % (self._leadership.state(now), self._leadership.describe(now)))
             for name, node in sorted(keeper.nodes.items()):
                 if node.failing is not None:
                     lines.append("%s: silent for %.1f s (%s)" % (name, keeper.silence(name, now), node.error))
                 else:
-                    lines.append("%s: %s" % (name, "answers" if node.answered is not None else "not asked yet"))
+                    lines.append("%s: %s" % (name, "answers" if node.answered is not None else "not polled yet"))
         return "\n".join([*lines, ""])
 
     def write_metrics(self) -> None:
@@ -281,10 +277,10 @@ class Watch:
 
     def write_places(self) -> None:
         try:
-            self._places.note()
+            self._places.save()
             self.log.change("places", "", "")
         except OSError as error:
-            self.log.change("places", str(error), "where everybody answers can't be noted: %s" % error)
+            self.log.change("places", str(error), "the daemons' addresses can't be saved: %s" % error)
 
     def run(self) -> None:
         """Run until the service is stopped."""
@@ -294,7 +290,7 @@ class Watch:
             try:
                 self.step()
             except Exception as error:
-                self.log.change("step", str(error), "a decision broke off: %s: %s" % (type(error).__name__, error))
+                self.log.change("step", str(error), "a decision failed: %s: %s" % (type(error).__name__, error))
             # The files belong to the service, which may be running next to a dry run.
             if not self._dry and time.monotonic() - self._written >= METRICS_INTERVAL:
                 self._written = time.monotonic()
@@ -309,7 +305,7 @@ class Watch:
         self.start()
         end = time.monotonic() + 3 * self.settings.timeout
         wanted = 1 + len(self.settings.nodes) + len(self.settings.others)
-        while len(self._asked) < wanted and time.monotonic() < end:
+        while len(self._polled) < wanted and time.monotonic() < end:
             self.stop.wait(0.05)
         with self._lock:
             decision = self._keeper.step(time.monotonic())
@@ -325,10 +321,10 @@ def serve(watch: Watch) -> None:
         timeout = 2.0
 
         def do_GET(self) -> None:
-            known = {"/": watch.status, "/metrics": watch.metrics}.get(self.path)
-            body = (known() if known else "there are / and /metrics\n").encode()
-            self.send_response(200 if known else 404)
-            self.send_header("Content-Type", "text/plain; version=0.0.4; charset=utf-8" if known else "text/plain")
+            render = {"/": watch.status, "/metrics": watch.metrics}.get(self.path)
+            body = (render() if render else "there are / and /metrics\n").encode()
+            self.send_response(200 if render else 404)
+            self.send_header("Content-Type", "text/plain; version=0.0.4; charset=utf-8" if render else "text/plain")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)
@@ -346,7 +342,7 @@ def serve(watch: Watch) -> None:
     try:
         server = Quiet(("127.0.0.1", watch.settings.port), Page)
     except OSError as error:
-        watch.log.say("port 127.0.0.1:%d can't be opened: %s. The keeper continues without it." % (watch.settings.port, error))
+        watch.log.write("port 127.0.0.1:%d can't be opened: %s. The keeper continues without it." % (watch.settings.port, error))
         return
     threading.Thread(target=server.serve_forever, daemon=True).start()
 
@@ -354,27 +350,27 @@ def serve(watch: Watch) -> None:
 def main(arguments: Optional[List[str]] = None) -> int:
     parser = argparse.ArgumentParser(description="Keeps the shards of a silent data node, and a leader that answers.")
     parser.add_argument("--config", required=True, help="the configuration, JSON")
-    parser.add_argument("--once", action="store_true", help="one look: show it and end")
+    parser.add_argument("--once", action="store_true", help="poll once, print the state and exit")
     parser.add_argument("--dry-run", action="store_true", help="only log the decisions")
     parser.add_argument("--check", action="store_true", help="only read the configuration")
-    chosen = parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
     try:
-        with open(chosen.config, encoding="utf-8") as stream:
+        with open(options.config, encoding="utf-8") as stream:
             settings = Settings.read(stream.read())
     except (OSError, ValueError) as error:
-        sys.stderr.write("shard keeper: %s can't be used: %s\n" % (chosen.config, error))
+        sys.stderr.write("shard keeper: %s can't be used: %s\n" % (options.config, error))
         return 2
-    if chosen.check:
+    if options.check:
         return 0
-    watch = Watch(settings, chosen.dry_run)
-    if chosen.once:
+    watch = Watch(settings, options.dry_run)
+    if options.once:
         watch.once()
         return 0
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_args: watch.stop.set())
-    watch.log.say("watching %d data nodes of cluster %s beside member %s" % (len(settings.nodes), settings.cluster, settings.member.name))
+    watch.log.write("watching %d data nodes of cluster %s beside member %s" % (len(settings.nodes), settings.cluster, settings.member.name))
     watch.run()
-    watch.log.say("stopped")
+    watch.log.write("stopped")
     return 0
 
 

@@ -1,9 +1,13 @@
 ---
 # Data, logs and accounts are removed only with horaedb_cluster_destroy_data.
 - name: Remove the shard keeper
-  ansible.builtin.import_tasks: daemon.yml
-  vars:
-    __shard_keeper_state: absent
+  horaedb.cluster.daemon:
+    name: horaedb-shard-keeper
+    state: absent
+    root: "{{ shard_keeper_install_dir | normpath }}"
+    files: "{{ __shard_keeper_derived.files }}"
+    links: "{{ __shard_keeper_derived.links }}"
+  register: shard_keeper_result
 
 - name: Remove remaining files
   ansible.builtin.include_role:

@@ -1,5 +1,5 @@
 ---
 - name: Restart the shard keeper
-  ansible.builtin.import_tasks: daemon.yml
+  ansible.builtin.import_tasks: converge.yml
   vars:
-    __shard_keeper_state: restarted
+    shard_keeper_enabled: true

@@ -1,21 +1,20 @@
 ---
-__shard_keeper_log: "{{ shard_keeper_log_dir | normpath }}/horaedb-shard-keeper.log"
-__shard_keeper_topology: "{{ preflight_result | default({}) | horaedb.cluster.checked_topology(groups) }}"
-__shard_keeper_derived: "{{ __shard_keeper_topology | horaedb.cluster.keeper_config(inventory_hostname, __shard_keeper_spec) }}"
-__shard_keeper_spec:
-  port: "{{ shard_keeper_port | int }}"
-  silence: "{{ shard_keeper_silence | float }}"
-  silence_locked: "{{ shard_keeper_silence_locked | float }}"
-  user: "{{ shard_keeper_user }}"
-  state_dir: "{{ shard_keeper_state_dir | normpath }}"
-  log_dir: "{{ shard_keeper_log_dir | normpath }}"
+__shard_keeper_derived: >-
+  {{ preflight_result | default({}) | horaedb.cluster.checked_topology(groups) | horaedb.cluster.keeper_config(inventory_hostname, {
+    'port': shard_keeper_port | int,
+    'silence': shard_keeper_silence | float,
+    'silence_locked': shard_keeper_silence_locked | float,
+    'user': shard_keeper_user,
+    'state_dir': shard_keeper_state_dir | normpath,
+    'log_dir': shard_keeper_log_dir | normpath,
+  }) }}
 __shard_keeper_unit:
-  description: Keeps shards and leadership of {{ (__shard_keeper_topology | from_json).cluster }}
+  description: Keeps shards and leadership of {{ __shard_keeper_derived.config.cluster }}
   user: "{{ shard_keeper_user }}"
   group: "{{ shard_keeper_user }}"
   command: "{{ shard_keeper_executable | normpath }} -B @dir@/shard_keeper.py --config @dir@/keeper.json"
   writable: ["{{ shard_keeper_state_dir | normpath }}"]
-  log: "{{ __shard_keeper_log }}"
+  log: "{{ shard_keeper_log_dir | normpath }}/horaedb-shard-keeper.log"
   after: [horaemeta.service]
   stop_timeout: 10
   private_users: "{{ shard_keeper_private_users | bool }}"

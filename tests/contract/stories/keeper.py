@@ -5,12 +5,12 @@ from __future__ import annotations
 import base64
 import contextlib
 import json
-import pathlib
 import sys
 import time
 from typing import Any, List
 
 import grpc
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import program_files
 from harness.cluster import NAME, Cluster
 from harness.process import Daemon, wait_for
 from harness.web import ask
@@ -19,7 +19,6 @@ from stories.acts import HEARTBEATS, Seen, count, forgotten, seconds_until, sett
 from stories.telling import takes
 from tests.support import heartbeats
 
-PROGRAM = pathlib.Path(__file__).resolve().parents[3] / "roles" / "shard_keeper" / "files" / "shard_keeper.py"
 # Longer than HoraeMeta's 10 s and the inspector's interval of 5 s together.
 AWAY = 15.0
 PORT = 5500
@@ -33,6 +32,8 @@ class Keeper:
     def __init__(self, cluster: Cluster, index: int) -> None:
         home = cluster.root / ("keeper%d" % (index + 1))
         home.mkdir()
+        for name, source in program_files().items():
+            (home / name).write_text(source)
         urls = [(member.name, cluster.api(i), cluster.etcd(i)) for i, member in enumerate(cluster.members)]
         config = {
             "cluster": NAME,
@@ -41,9 +42,7 @@ class Keeper:
             "members": [{"name": name, "api": api, "etcd": etcd, "client_url": etcd} for name, api, etcd in urls],
             "nodes": {cluster.node_name(i): cluster.db(i) for i in range(len(cluster.nodes))},
             "lock_key": "/ansible/horaedb.cluster/%s/lock" % NAME,
-            "leader_key": "/horaedb/members/leader",
-            "view_key": VIEW_KEY,
-            "cures_prefix": "/ansible/horaedb.cluster/%s/cures/" % NAME,
+            "root_path": "/horaedb",
             "silence": 2.5,
             "silence_locked": 6.0,
             "unmapped": 10.0,
@@ -58,56 +57,56 @@ class Keeper:
         }
         path = home / "keeper.json"
         path.write_text(json.dumps(config))
-        command = cluster.hosts[index].command(sys.executable, str(PROGRAM), "--config", str(path))
+        command = cluster.hosts[index].command(sys.executable, str(home / "shard_keeper.py"), "--config", str(path))
         self.daemon = Daemon("keeper%d" % (index + 1), command, home / "log", {})
         self._kill_file = home / "kill-horaemeta"
 
-    def asks_for_a_kill(self) -> bool:
+    def take_kill_request(self) -> bool:
         """Delete the file like systemd's path unit on a real host. Return True if it existed, which means that the member must be killed."""
-        asked = self._kill_file.exists()
+        requested = self._kill_file.exists()
         self._kill_file.unlink(missing_ok=True)
-        return asked
+        return requested
 
     @property
     def moves(self) -> int:
         return self.daemon.log().count("move: done")
 
 
-def hears_all(keepers: List[Keeper]) -> bool:
+def is_watching(keepers: List[Keeper]) -> bool:
     return any("watch: 3 mapped data nodes answer" in keeper.daemon.log() for keeper in keepers)
 
 
 @takes(110)
 def kept(stage: Any) -> Seen:
     """A data node is killed for 15 s, with keepers and, for comparison, without."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster().start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 3)
+    results["written"] = write(cluster, tables, 3)
     settle(cluster)
     before = cluster.view()
     keepers = [Keeper(cluster, index) for index in range(3)]
     try:
         for keeper in keepers:
             keeper.daemon.start()
-        wait_for("a keeper that hears all nodes", lambda: hears_all(keepers), 15)
+        wait_for("a keeper that hears all nodes", lambda: is_watching(keepers), 15)
         leader = cluster.leader()
         cluster.nodes[1].kill()
         time.sleep(AWAY)
-        seen["view with keepers"] = cluster.view() == before
+        results["view with keepers"] = cluster.view() == before
         cluster.nodes[1].start()
-        seen["back after"] = wait_whole(cluster, tables)
-        seen["moves"] = sum(keeper.moves for keeper in keepers)
-        seen["leader moved"] = cluster.leader() != leader
-        seen["logs"] = "\n".join(keeper.daemon.log() for keeper in keepers)
-        seen["read"] = count(cluster, tables)
+        results["back after"] = wait_whole(cluster, tables)
+        results["moves"] = sum(keeper.moves for keeper in keepers)
+        results["leader moved"] = cluster.leader() != leader
+        results["logs"] = "\n".join(keeper.daemon.log() for keeper in keepers)
+        results["read"] = count(cluster, tables)
     finally:
-        seen["exit codes"] = [keeper.daemon.stop() for keeper in keepers]
+        results["exit codes"] = [keeper.daemon.stop() for keeper in keepers]
     settle(cluster)
     lost = cluster.mapped_to(1)
     cluster.nodes[1].kill()
-    seen["forgotten without after"] = forgotten(cluster, lost)
-    return seen
+    results["forgotten without after"] = forgotten(cluster, lost)
+    return results
 
 
 def missing_views(cluster: Cluster, leader: int) -> int:
@@ -120,8 +119,7 @@ def missing_views(cluster: Cluster, leader: int) -> int:
 def miss_a_view(cluster: Cluster, leader: int, real: bool) -> None:
     """Make the leader miss a change of the shard map.
     In an incomplete cluster, each new data node's first heartbeat changes the map. If the request times out at the right moment, the change is written to etcd
-    but
-    not read back.
+    but not read back.
     """
     if not real:
         assert ask("PUT", cluster.api(leader) + "/debug/simulator/miss_view").status == 200
@@ -139,25 +137,25 @@ def miss_a_view(cluster: Cluster, leader: int, real: bool) -> None:
 @takes(60)
 def stayed_behind(stage: Any) -> Seen:
     """A leader that doesn't know the newest shard map in its own etcd, first without keepers, then with them."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(nodes=0, node_count=5000)
     cluster.start_members()
     leader = cluster.leader_index()
     miss_a_view(cluster, leader, stage.binaries.real)
     time.sleep(HEARTBEATS)
-    seen["behind when left alone"] = missing_views(cluster, leader) > 0
-    seen["healthy"] = all(cluster.healthy(index) for index in range(3))
+    results["behind when left alone"] = missing_views(cluster, leader) > 0
+    results["healthy"] = all(cluster.healthy(index) for index in range(3))
     keepers = [Keeper(cluster, index) for index in range(3)]
     try:
         for keeper in keepers:
             keeper.daemon.start()
-        seen["ended after"] = seconds_until("the keeper has the member killed", keepers[leader].asks_for_a_kill, 40)
+        results["ended after"] = seconds_until("the keeper has the member killed", keepers[leader].take_kill_request, 40)
         cluster.members[leader].process.kill()
         new = wait_for("another leader", lambda: cluster.leader() != cluster.members[leader].name and cluster.wait_leader(), 20)
-        seen["behind after"] = missing_views(cluster, [member.name for member in cluster.members].index(new))
-        seen["logs"] = "\n".join(keeper.daemon.log() for keeper in keepers)
+        results["behind after"] = missing_views(cluster, [member.name for member in cluster.members].index(new))
+        results["logs"] = "\n".join(keeper.daemon.log() for keeper in keepers)
     finally:
         for keeper in keepers:
             keeper.daemon.stop()
-    seen["others killed"] = any(keeper.asks_for_a_kill() for keeper in keepers)
-    return seen
+    results["others killed"] = any(keeper.take_kill_request() for keeper in keepers)
+    return results

@@ -1,36 +1,19 @@
-"""A cluster on paper, second by second: HoraeMeta's leader forgets whom it has heard, and a keeper beside each member prevents it."""
+"""The keeper's modules, test data for its decisions, and a timeline with a fake clock in which the leader expires silent data nodes."""
 
 from __future__ import annotations
 
-import importlib.util
+import importlib
 import pathlib
 import sys
 from dataclasses import dataclass, field
-from types import ModuleType
 from typing import Any, Callable, Optional
 
-PROGRAM = pathlib.Path(__file__).resolve().parents[3] / "roles" / "shard_keeper" / "files" / "shard_keeper.py"
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.handover import Candidate
 
-
-def load() -> ModuleType:
-    """The program is no module of the collection: its files run alone, from one folder."""
-    if "shard_keeper" not in sys.modules:
-        spec = importlib.util.spec_from_file_location("shard_keeper", PROGRAM)
-        assert spec and spec.loader
-        module = importlib.util.module_from_spec(spec)
-        sys.modules["shard_keeper"] = module
-        sys.path.insert(0, str(PROGRAM.parent))
-        spec.loader.exec_module(module)
-    return sys.modules["shard_keeper"]
-
-
-sk: Any = load()
-# Its other files.
-kd: Any = sys.modules["keeper_decisions"]
-kq: Any = sys.modules["keeper_questions"]
-lc: Any = sys.modules["leader_cure"]
-lw: Any = sys.modules["leader_watch"]
-places: Any = sys.modules["places"]
+ROLE = pathlib.Path(__file__).resolve().parents[3] / "roles" / "shard_keeper"
+# The keeper's files import each other by their plain names.
+sys.path.insert(0, str(ROLE / "files"))
+service, decisions, reading, leader_watch, places = map(importlib.import_module, ("shard_keeper", "keeper_decisions", "keeper_reading", "leader_watch", "places"))
 
 NAMES = ("m1", "m2", "m3")
 NODES = ("db1", "db2", "db3")
@@ -43,7 +26,7 @@ DT = 0.1
 def member(name: str) -> Any:
     number = int(name[1:])
     url = "http://192.0.2.1%d:2379" % number
-    return kd.Member(name, "http://192.0.2.1%d:8080" % number, url, url)
+    return decisions.Member.at(name, "http://192.0.2.1%d:8080" % number, url, url)
 
 
 def settings(name: str = "m1", members: int = 3, **changes: Any) -> Any:
@@ -52,11 +35,9 @@ def settings(name: str = "m1", members: int = 3, **changes: Any) -> Any:
         "topology_type": "static",
         "member": member(name),
         "others": tuple(member(other) for other in NAMES[:members] if other != name),
-        "nodes": {node: "http://%s.example.com:5440" % node for node in NODES},
+        "nodes": {node: decisions.PolledPlace("http://%s.example.com:5440" % node) for node in NODES},
         "lock_key": "/ansible/horaedb.cluster/defaultCluster/lock",
-        "leader_key": "/horaedb/members/leader",
-        "view_key": "/horaedb/v1/cluster/%020d/cluster_view/latest_version",
-        "cures_prefix": "/ansible/horaedb.cluster/defaultCluster/cures/",
+        "root_path": "/horaedb",
         "silence": 2.5,
         "silence_locked": 6.0,
         "unmapped": 10.0,
@@ -69,7 +50,7 @@ def settings(name: str = "m1", members: int = 3, **changes: Any) -> Any:
         "restart_file": "" if members > 1 else "/nowhere/restart-horaemeta",
         "kill_file": "/nowhere/kill-horaemeta",
     }
-    return sk.Settings(**{**values, **changes})
+    return service.Settings(**{**values, **changes})
 
 
 def spread() -> dict[int, tuple[str, ...]]:
@@ -77,9 +58,9 @@ def spread() -> dict[int, tuple[str, ...]]:
 
 
 def own(at: float, **changes: Any) -> Any:
-    """What m1 says while it leads and all is well."""
+    """Return the state of m1 as a healthy leader."""
     values: dict[str, Any] = {
-        "asked": at,
+        "at": at,
         "id": 1,
         "etcd_leader": 1,
         "term": 2,
@@ -90,16 +71,16 @@ def own(at: float, **changes: Any) -> Any:
         "view": spread(),
         "locked": False,
     }
-    return kd.Own(**{**values, **changes})
+    return decisions.OwnState(**{**values, **changes})
 
 
-def other(at: float, **changes: Any) -> Any:
-    return kd.Other(**{"at": at, "etcd_leader": 1, "applied": 1000, "voting": True, "healthy": True, **changes})
+def other(name: str, at: float, etcd_leader: int = 1, **changes: Any) -> Any:
+    return decisions.OtherState(at, etcd_leader, Candidate(name, **{"voting": True, "hung": False, "applied": 1000, "reports_leader": True, **changes}))
 
 
 @dataclass
-class Beside:
-    """The keeper beside one member, and the questions it has open: node -> when the answer is given up."""
+class KeeperHost:
+    """The keeper beside one member, and its pending requests: node -> time of the timeout."""
 
     keeper: Any
     member: str
@@ -109,7 +90,7 @@ class Beside:
 
 
 @dataclass
-class World:
+class Timeline:
     """`nodes`: up, dead (refuses at once), hole (answers nothing) or mute (sends heartbeats and answers nothing). Everything else happens by itself in run()."""
 
     members: int = 3
@@ -118,7 +99,7 @@ class World:
     leader: Optional[str] = "m1"
     term: int = 2
     locked: bool = False
-    # A keeper's looks at its member come so long after its questions to the nodes.
+    # Seconds between a keeper's polls of the nodes and of its member.
     lag: float = 0.4
     nodes: dict[str, str] = field(default_factory=lambda: dict.fromkeys(NODES, "up"))
     view: dict[int, tuple[str, ...]] = field(default_factory=spread)
@@ -134,15 +115,15 @@ class World:
         self._tick = self.now + TICK
         self._elected: Optional[tuple[float, str]] = None
         self._later: list[tuple[float, Callable[[], None]]] = []
-        self._beside = [self._new(name, 0.17 * index) for index, name in enumerate(self.names)] if self.keepers else []
+        self._hosts = [self._new(name, 0.17 * index) for index, name in enumerate(self.names)] if self.keepers else []
 
-    def _new(self, name: str, phase: float = 0.0) -> Beside:
-        made = Beside(sk.Keeper(settings(name, self.members), self.now), name, next_step=self.now + phase + self.lag)
-        made.next_poll = dict.fromkeys(NODES, self.now + phase)
-        return made
+    def _new(self, name: str, phase: float = 0.0) -> KeeperHost:
+        host = KeeperHost(service.Keeper(settings(name, self.members), self.now), name, next_step=self.now + phase + self.lag)
+        host.next_poll = dict.fromkeys(NODES, self.now + phase)
+        return host
 
     def restart_keepers(self, *names: str) -> None:
-        self._beside = [self._new(b.member) if b.member in names else b for b in self._beside]
+        self._hosts = [self._new(b.member) if b.member in names else b for b in self._hosts]
 
     def at(self, seconds: float, do: Callable[[], None]) -> None:
         self._later.append((self.begin + seconds, do))
@@ -169,7 +150,7 @@ class World:
     def move_times(self) -> list[float]:
         return [round(at - self.begin, 1) for at, _from, _to in self.moves]
 
-    def run(self, until: float) -> World:
+    def run(self, until: float) -> Timeline:
         """Until so many seconds after the beginning."""
         while self.now < self.begin + until - DT / 2:
             self.now += DT
@@ -177,9 +158,9 @@ class World:
                 self._later.remove(item)
                 item[1]()
             self._horaemeta()
-            for beside in self._beside:
-                if beside.member in self.alive:
-                    self._keep(beside)
+            for host in self._hosts:
+                if host.member in self.alive:
+                    self._keep(host)
         return self
 
     def _horaemeta(self) -> None:
@@ -198,38 +179,38 @@ class World:
             gone = {node for node, heard in self._heard.items() if self.now - heard >= EXPIRY}
             self.view = {shard: names for shard, names in self.view.items() if names[0] not in gone}
 
-    def _keep(self, beside: Beside) -> None:
-        keeper = beside.keeper
+    def _keep(self, host: KeeperHost) -> None:
+        keeper = host.keeper
         for node, state in self.nodes.items():
-            if node in beside.open:
-                if beside.open[node] <= self.now:
-                    del beside.open[node]
+            if node in host.open:
+                if host.open[node] <= self.now:
+                    del host.open[node]
                     keeper.failed(node, self.now, "nothing within 1 s")
-            elif beside.next_poll[node] <= self.now:
-                beside.next_poll[node] = self.now + 0.5
+            elif host.next_poll[node] <= self.now:
+                host.next_poll[node] = self.now + 0.5
                 if state == "up":
                     keeper.answered(node, self.now)
                 elif state == "dead":
                     keeper.failed(node, self.now, "connection refused")
                 else:
-                    beside.open[node] = self.now + 1.0
-        if beside.next_step <= self.now:
-            beside.next_step = self.now + 0.5
-            self._look(beside)
+                    host.open[node] = self.now + 1.0
+        if host.next_step <= self.now:
+            host.next_step = self.now + 0.5
+            self._look(host)
             decision = keeper.step(self.now)
-            if decision.do in (sk.MOVE, sk.RESTART):
-                self.moves.append((self.now, beside.member, decision.target))
-                if decision.do == sk.RESTART:
-                    self.leader, self._elected = None, (self.now + ELECTION, beside.member)
+            if decision.do in (service.MOVE, service.RESTART):
+                self.moves.append((self.now, host.member, decision.target))
+                if decision.do == service.RESTART:
+                    self.leader, self._elected = None, (self.now + ELECTION, host.member)
                 else:
                     self.hand_over(decision.target)
                 keeper.done(self.now, "")
 
-    def _look(self, beside: Beside) -> None:
-        leads = self.leader == beside.member
-        number = int(beside.member[1:])
+    def _look(self, host: KeeperHost) -> None:
+        leads = self.leader == host.member
+        number = int(host.member[1:])
         leader = int(self.leader[1:]) if self.leader else 0
-        seen = own(
+        state = own(
             self.now,
             id=number,
             etcd_leader=leader,
@@ -238,9 +219,9 @@ class World:
             healthy=leads,
             view=self.view if leads else {},
             locked=self.locked,
-            heartbeats=dict(self._revisions) if leads and beside.keeper.unanswered() else {},
+            heartbeats=dict(self._revisions) if leads and host.keeper.has_failing_node() else {},
         )
-        beside.keeper.own(None if self.members == 1 and not leader else seen, "connection refused")
+        host.keeper.own(None if self.members == 1 and not leader else state, "connection refused")
         for name in self.names:
-            if name != beside.member:
-                beside.keeper.other(name, other(self.now, etcd_leader=leader) if name in self.alive and leads else None)
+            if name != host.member:
+                host.keeper.other(name, other(name, self.now, etcd_leader=leader) if name in self.alive and leads else None)

@@ -19,13 +19,12 @@ import yaml
 from ansible.errors import AnsibleFilterError
 from ansible_collections.horaedb.cluster.plugins.filter.cluster import FilterModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures, operation_lock
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import operation_lock
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, defaults
 
-from tests.unit.helpers.keeper_world import PROGRAM, sk
+from tests.unit.helpers.keeper_world import ROLE, decisions, service
 
-ROLE = PROGRAM.parents[1]
 FILTERS = FilterModule().filters()
 SPEC = {"port": 12380, "silence": 2.5, "silence_locked": 6.0, "user": "k", "state_dir": "/var/lib/k", "log_dir": "/var/log/k"}
 
@@ -45,8 +44,8 @@ def derived(model: Topology, **changes: Any) -> dict[str, Any]:
     return dict(FILTERS["keeper_config"](model.to_dict(), "meta1", {**SPEC, **changes}))
 
 
-def units_of(made: dict[str, Any]) -> dict[str, str]:
-    return {pathlib.PurePath(file["path"]).name: file["content"] for file in made["files"] if file["path"].startswith("/etc/systemd/")}
+def units_of(result: dict[str, Any]) -> dict[str, str]:
+    return {pathlib.PurePath(file["path"]).name: file["content"] for file in result["files"] if file["path"].startswith("/etc/systemd/")}
 
 
 def lease(duration: str) -> dict[str, Any]:
@@ -56,12 +55,11 @@ def lease(duration: str) -> dict[str, Any]:
 @pytest.mark.parametrize("members", [1, 3])
 def test_the_program_reads_what_the_model_writes(members: int) -> None:
     """Breaks when one of the two is changed alone."""
-    settings = sk.Settings.read(json.dumps(derived(topology(members))["config"]))
-    assert settings.member.api == "http://192.0.2.11:8080" and len(settings.others) == members - 1
-    assert settings.nodes["192.0.2.21:8831"] == "http://192.0.2.21:5440"
+    settings = service.Settings.read(json.dumps(derived(topology(members))["config"]))
+    assert settings.member.api.url == "http://192.0.2.11:8080" and len(settings.others) == members - 1
+    assert settings.nodes["192.0.2.21:8831"].url == "http://192.0.2.21:5440"
     assert settings.lock_key == operation_lock.key("defaultCluster")
-    assert settings.leader_key == "/horaedb/members/leader" and settings.cures_prefix == cures.prefix("defaultCluster")
-    assert settings.view_key % 1 == "/horaedb/v1/cluster/00000000000000000001/cluster_view/latest_version"
+    assert settings.root_path == "/horaedb"
     assert (settings.silence, settings.silence_locked) == (2.5, 6.0)
 
 
@@ -82,21 +80,21 @@ def test_the_silence_fits_between_a_healthy_node_and_the_10_seconds(
     """Breaks when a longer lease, or a variable, makes the keeper act after the shards are gone or on nodes that are well."""
     config = derived(topology(**lease(duration)), silence=wanted[0], silence_locked=wanted[1])["config"]
     assert (config["silence"], config["silence_locked"]) == pytest.approx(got)
-    sk.Settings.read(json.dumps(config))
+    service.Settings.read(json.dumps(config))
 
 
 def test_a_member_among_others_may_not_be_restarted() -> None:
     """Breaks when a keeper could restart HoraeMeta where a move is enough."""
-    made = derived(topology())
-    assert made["config"]["restart_file"] == ""
-    assert set(units_of(made)) == {"horaedb-shard-keeper-kill.path", "horaedb-shard-keeper-kill.service"}
+    result = derived(topology())
+    assert result["config"]["restart_file"] == ""
+    assert set(units_of(result)) == {"horaedb-shard-keeper-kill.path", "horaedb-shard-keeper-kill.service"}
 
 
 def test_the_only_member_is_restarted_by_systemd() -> None:
     """Breaks when the path that systemd watches isn't the one that the keeper makes, or when the wish is never taken away."""
-    made = derived(topology(1))
-    lines = units_of(made)["horaedb-shard-keeper-restart.service"].splitlines()
-    request = made["config"]["restart_file"]
+    result = derived(topology(1))
+    lines = units_of(result)["horaedb-shard-keeper-restart.service"].splitlines()
+    request = result["config"]["restart_file"]
     assert lines.index("ExecStartPre=/bin/rm -f " + request) < lines.index("ExecStart=/bin/systemctl try-restart horaemeta.service")
 
 
@@ -104,8 +102,8 @@ def test_the_only_member_is_restarted_by_systemd() -> None:
 @pytest.mark.parametrize("helper", ["restart", "kill"])
 def test_a_wish_is_seen_by_systemd_and_taken_away(members: int, helper: str) -> None:
     """Breaks when the path that systemd watches isn't the one that the keeper makes, or when a wish is fulfilled for ever."""
-    made = derived(topology(members))
-    units, request = units_of(made), made["config"][helper + "_file"]
+    result = derived(topology(members))
+    units, request = units_of(result), result["config"][helper + "_file"]
     name = "horaedb-shard-keeper-%s" % helper
     if not request:
         assert (members, helper) == (3, "restart") and name + ".path" not in units
@@ -117,7 +115,7 @@ def test_a_wish_is_seen_by_systemd_and_taken_away(members: int, helper: str) -> 
     folder = yaml.safe_load((ROLE / "vars" / "main.yml").read_text())["__shard_keeper_unit"]["extra"]["RuntimeDirectory"]
     assert str(pathlib.PurePath(request).parent) == "/run/" + folder
     wanted = "/etc/systemd/system/horaedb-shard-keeper.service.wants/%s.path" % name
-    assert {"path": wanted, "target": "/etc/systemd/system/%s.path" % name} in made["links"]
+    assert {"path": wanted, "target": "/etc/systemd/system/%s.path" % name} in result["links"]
 
 
 SYSTEMCTL = """#!/bin/sh
@@ -185,21 +183,14 @@ def test_the_unit_has_the_sandbox_and_bounds() -> None:
 
 def test_the_program_needs_nothing_but_an_old_python() -> None:
     """Breaks when it uses syntax that Debian 11's or an older Python doesn't know, or a library."""
-    files = sorted(PROGRAM.parent.glob("*.py"))
-    nodes = [node for file in files for node in ast.walk(ast.parse(file.read_text(encoding="utf-8"), feature_version=(3, 8)))]
+    files = {file["name"][:-3]: file["content"] for file in derived(topology())["configs"] if file["name"].endswith(".py")}
+    nodes = [node for source in files.values() for node in ast.walk(ast.parse(source, feature_version=(3, 8)))]
     imported = {alias.name.split(".")[0] for node in nodes if isinstance(node, ast.Import) for alias in node.names}
     imported |= {str(node.module).split(".")[0] for node in nodes if isinstance(node, ast.ImportFrom)}
-    assert imported <= set(sys.stdlib_module_names) | {file.stem for file in files}
-
-
-def test_the_files_of_the_program_are_what_the_role_installs() -> None:
-    """Breaks when a file is added that a member doesn't get."""
-    (task,) = yaml.safe_load((ROLE / "tasks" / "daemon.yml").read_text())
-    names = {config["name"] for config in task["horaedb.cluster.daemon"]["configs"]}
-    assert names == {file.name for file in PROGRAM.parent.glob("*.py")} | {"keeper.json"}
+    assert imported <= set(sys.stdlib_module_names) | set(files)
 
 
 def test_every_setting_of_the_program_comes_from_the_model() -> None:
     """Breaks when a setting has a default that nobody wrote down."""
     config = derived(topology())["config"]
-    assert set(config) == {field.name for field in dataclasses.fields(sk.Settings)} - {"others"} | {"members"}
+    assert set(config) == {field.name for field in dataclasses.fields(service.Settings)} - {"others"} | {"members", *decisions.DERIVED_KEYS}

@@ -4,30 +4,22 @@ from __future__ import annotations
 
 import json
 import pathlib
-from collections.abc import Iterator
 
 import pytest
 
-from tests.unit.helpers.keeper_world import kd, kq, places, settings
+from tests.unit.helpers.keeper_world import decisions, places, settings
 
 
-@pytest.fixture(autouse=True)
-def _nobody_else_is_asked_elsewhere() -> Iterator[None]:
-    yield
-    kq.FORMER.clear()
-
-
-def member(name: str, host: int, api: int = 8080, etcd: int = 2379) -> kd.Member:
+def member(name: str, host: int, api: int = 8080, etcd: int = 2379) -> decisions.Member:
     address = "http://192.0.2.%d:" % host
-    return kd.Member(name, "%s%d" % (address, api), "%s%d" % (address, etcd), "%s%d" % (address, etcd))
+    return decisions.Member.at(name, "%s%d" % (address, api), "%s%d" % (address, etcd), "%s%d" % (address, etcd))
 
 
-def former(folder: pathlib.Path, before: list[kd.Member], now: list[kd.Member]) -> dict[str, str]:
-    """What the next keeper begins with."""
-    file = str(folder / "addresses.json")
-    places.Places(settings(member=before[0], others=tuple(before[1:]), addresses_file=file)).note()
-    places.Places(settings(member=now[0], others=tuple(now[1:]), addresses_file=file))
-    return dict(kq.FORMER)
+def former(folder: pathlib.Path, *configurations: list[decisions.Member]) -> dict[str, str]:
+    """Start a keeper with each list of members. Return URL -> former URL of the last keeper."""
+    for members in configurations:
+        places.Places(settings(member=members[0], others=tuple(members[1:]), addresses_file=str(folder / "addresses.json"))).save()
+    return {place.url: place.former for entry in members for place in (entry.api, entry.etcd) if place.former}
 
 
 AT_FORMER = {"http://192.0.2.11:8081": "http://192.0.2.11:8080"}
@@ -42,23 +34,22 @@ CASES = [
 
 
 @pytest.mark.parametrize(("before", "now", "expected"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
-def test_a_daemon_is_known_by_its_host(tmp_path: pathlib.Path, before: list[kd.Member], now: list[kd.Member], expected: dict[str, str]) -> None:
+def test_a_daemon_is_known_by_its_host(tmp_path: pathlib.Path, before: list[decisions.Member], now: list[decisions.Member], expected: dict[str, str]) -> None:
     """Breaks when a member that was renamed isn't found at its former port, or when another host's daemon is asked in its place."""
     assert former(tmp_path, before, now) == expected
 
 
 def test_what_an_earlier_release_has_noted_is_understood(tmp_path: pathlib.Path) -> None:
     """Breaks when the first run after an upgrade, which also changes ports, is without a keeper."""
-    noted = {"m1 api": "http://192.0.2.11:8080", "m1 etcd": "http://192.0.2.11:2379", "m1 leads": "http://192.0.2.11:2379"}
-    (tmp_path / "addresses.json").write_text(json.dumps(noted))
-    places.Places(settings(member=member("n1", 11, 8081), others=(), addresses_file=str(tmp_path / "addresses.json")))
-    assert kq.FORMER == AT_FORMER
+    saved = {"m1 api": "http://192.0.2.11:8080", "m1 etcd": "http://192.0.2.11:2379", "m1 leads": "http://192.0.2.11:2379"}
+    (tmp_path / "addresses.json").write_text(json.dumps(saved))
+    assert former(tmp_path, [member("n1", 11, 8081)]) == AT_FORMER
 
 
 def test_a_member_is_known_by_its_host_whatever_its_port_was(tmp_path: pathlib.Path) -> None:
     """Breaks when a healthy leader is killed, because the others call it by a client port that it had before the last but one change, or has again."""
     before, now = [member("m1", 11, etcd=2389), member("m2", 12)], [member("m1", 11, etcd=2399), member("m2", 12)]
     former(tmp_path, before, now)
-    kq.FORMER.clear()
-    assert [kq.called("http://192.0.2.11:%d" % port) for port in (2379, 2389, 2399)] == [now[0].client_url] * 3
-    assert kq.called("http://192.0.2.12:2379") == now[1].client_url and kq.called("") == ""
+    configured_url = settings(member=now[0], others=(now[1],)).configured_url
+    assert [configured_url("http://192.0.2.11:%d" % port) for port in (2379, 2389, 2399)] == [now[0].advertised.url] * 3
+    assert configured_url("http://192.0.2.12:2379") == now[1].advertised.url and configured_url("") == ""
