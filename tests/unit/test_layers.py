@@ -1,4 +1,4 @@
-"""Who may import whom among the packages of plugins/module_utils and plugins/plugin_utils."""
+"""The allowed imports between the packages of plugins/module_utils and plugins/plugin_utils."""
 
 from __future__ import annotations
 
@@ -198,7 +198,7 @@ def circles(source: Source) -> Iterator[tuple[str, str]]:
                     waiting += source.imports.get(one, ())
 
 
-def test_nobody_imports_what_comes_after_it() -> None:
+def test_packages_import_only_lower_layers() -> None:
     assert problems(ROOT / "plugins") == []
 
 
@@ -208,7 +208,7 @@ def test_a_layer_comes_after_all_that_it_imports() -> None:
     assert [name for name, others in LAYERS.items() if name.startswith(HOSTS) and any(other.startswith(CONTROLLER) for other in others)] == []
 
 
-def test_nothing_is_allowed_that_nobody_needs() -> None:
+def test_every_allowed_import_is_used() -> None:
     assert {(name, other) for name, others in LAYERS.items() for other in others} == Source(ROOT / "plugins").between_packages()
 
 

@@ -1,4 +1,4 @@
-"""What has to stand in one place does: the paths of the daemons' URLs, each API's in its own file; locks, whole files and their digests."""
+"""Each API's URL paths, file locks and atomic writes have one source file."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ CALLS = {"flock": "module_utils/common/file_lock.py", "fsync": "module_utils/com
 
 
 def paths(source: str) -> Iterator[tuple[str, str]]:
-    """Each path of a URL in a string of `source`, with the file where it belongs. Docstrings and what is told to operators aren't URLs."""
+    """Yield each URL path in the strings of `source`, with the file that it belongs to. Sentences are skipped."""
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, ast.Constant) and isinstance(node.value, str) and " " not in node.value.strip():
             yield from ((home, node.value) for home, pattern in PATHS.items() if pattern.search(node.value))

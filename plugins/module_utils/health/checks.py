@@ -69,27 +69,27 @@ def problems(
     away: hosts whose members may be missing, as long as the others have a quorum.
     lost: shards that only return when their data nodes are restarted. They are ignored.
     """
-    found = member_problems(topology, seen, away) + node_problems(topology, seen, without) + cluster_problems(topology, seen, without, lost)
+    findings = member_problems(topology, seen, away) + node_problems(topology, seen, without) + cluster_problems(topology, seen, without, lost)
     for host, shards in (expect or {}).items():
-        found += expected_problems(topology, seen, host, shards)
-    return found
+        findings += expected_problems(topology, seen, host, shards)
+    return findings
 
 
 def member_problems(topology: Topology, seen: Observation, away: Collection[str] = ()) -> List[Problem]:
     """Return the members' problems. All must answer, vote, be in sync and agree on one leader, and etcd must have no others."""
     states = [member_problem(topology, seen, member.host) for member in topology.members if member.host not in away]
-    found = [problem for problem in states if problem]
+    findings = [problem for problem in states if problem]
     silent = unanswered(seen)
     if silent:
-        found.append(Problem(LEADER, silent))
+        findings.append(Problem(LEADER, silent))
     if seen.leader is None and any(m.reachable and m.voting for m in seen.members):
-        found.append(Problem(LEADER, disagreement(seen)))
+        findings.append(Problem(LEADER, disagreement(seen)))
     known = {member.name for member in topology.members}
     for entry in seen.etcd_members or ():
         if entry.name not in known:
             who = entry.name or "a member that was added and never started"
-            found.append(Problem(STRANGER, "etcd has %s (id %x), which is no member of the inventory" % (who, entry.id)))
-    return found
+            findings.append(Problem(STRANGER, "etcd has %s (id %x), which is no member of the inventory" % (who, entry.id)))
+    return findings
 
 
 def member_problem(topology: Topology, seen: Observation, host: str) -> Optional[Problem]:
@@ -182,19 +182,19 @@ def cluster_problems(topology: Topology, seen: Observation, without: Optional[st
     cluster = seen.cluster
     if cluster is None:
         return []
-    found = [Problem(CLUSTER, error) for error in (*cluster.errors, *cluster.record_errors)]
+    findings = [Problem(CLUSTER, error) for error in (*cluster.errors, *cluster.record_errors)]
     entry = cluster.entry
     if entry is None:
         if cluster.names is not None:
             others = ", ".join(cluster.names) or "none"
-            found.append(Problem(CLUSTER, "HoraeMeta has no cluster %s (it has: %s)" % (topology.cluster, others)))
-        return found
+            findings.append(Problem(CLUSTER, "HoraeMeta has no cluster %s (it has: %s)" % (topology.cluster, others)))
+        return findings
     if entry.shard_total != topology.shard_total:
         counts = (topology.cluster, entry.shard_total, topology.shard_total)
-        found.append(Problem(CLUSTER, "cluster %s was created with %d shards, but the inventory has %d" % counts))
+        findings.append(Problem(CLUSTER, "cluster %s was created with %d shards, but the inventory has %d" % counts))
     if cluster.view is not None:
-        found += _Shards(topology, seen, cluster, entry, cluster.view, without, lost).problems()
-    return found
+        findings += _Shards(topology, seen, cluster, entry, cluster.view, without, lost).problems()
+    return findings
 
 
 def lost_shards(topology: Topology, seen: Observation, host: str) -> Tuple[int, ...]:
@@ -212,20 +212,20 @@ def expected_problems(topology: Topology, seen: Observation, host: str, shards: 
         return [Problem(NODE, "host %s has no data node, but shards are expected on it" % host)]
     wanted = set(shards)
     own = state.shards or {}
-    found: List[Problem] = []
+    findings: List[Problem] = []
     missing = sorted(shard for shard in wanted if own.get(shard) != READY)
     if missing:
         statuses = ", ".join("%d: %s" % (shard, own.get(shard, "absent")) for shard in missing)
-        found.append(Problem(SHARD, "%s not Ready on data node %s (%s)" % (_are(missing), node_label(node), statuses)))
+        findings.append(Problem(SHARD, "%s not Ready on data node %s (%s)" % (_are(missing), node_label(node), statuses)))
     if set(own) - wanted:
-        found.append(Problem(SHARD, "%s on data node %s and expected elsewhere" % (_are(set(own) - wanted), node_label(node))))
+        findings.append(Problem(SHARD, "%s on data node %s and expected elsewhere" % (_are(set(own) - wanted), node_label(node))))
     mapped = set(shards_by_host(topology, seen).get(host, ()))
     if seen.cluster is None or seen.cluster.view is None:
-        found.append(Problem(CLUSTER, "HoraeMeta's view can't be read, so it isn't known which shards data node %s has" % node_label(node)))
+        findings.append(Problem(CLUSTER, "HoraeMeta's view can't be read, so it isn't known which shards data node %s has" % node_label(node)))
     elif mapped != wanted:
         lists = (node_label(node), _listed(mapped), _listed(wanted))
-        found.append(Problem(SHARD, "HoraeMeta maps to data node %s shards %s instead of %s" % lists))
-    return found
+        findings.append(Problem(SHARD, "HoraeMeta maps to data node %s shards %s instead of %s" % lists))
+    return findings
 
 
 def disagreement(seen: Observation) -> str:

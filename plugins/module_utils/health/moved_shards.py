@@ -63,8 +63,8 @@ def gave_back(topology: Topology, seen: Observation, returned: Collection[str] =
 
 def former_owners(topology: Topology, seen: Observation, returned: Collection[str] = ()) -> Tuple[str, ...]:
     """Return the hosts of all data nodes that must be restarted before another one joins or leaves."""
-    found = {*gave_away(topology, seen), *gave_back(topology, seen, returned)}
-    return tuple(node.host for node in topology.nodes if node.host in found)
+    owner_hosts = {*gave_away(topology, seen), *gave_back(topology, seen, returned)}
+    return tuple(node.host for node in topology.nodes if node.host in owner_hosts)
 
 
 def note_return(topology: Topology, returned: Collection[str], timeout: float, patience: Optional[Patience] = None) -> None:

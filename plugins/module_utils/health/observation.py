@@ -237,8 +237,8 @@ def _cluster(data: Mapping[str, Any]) -> ClusterSeen:
         fields["entry"] = ClusterEntry(**_known(ClusterEntry, fields["entry"]))
     if fields.get("record") is not None:
         fields["record"] = Assignment(**_by_shard(_known(Assignment, fields["record"]), "shards"))
-    fields["downtimes"] = {host: Downtime(**_known(Downtime, one)) for host, one in (fields.get("downtimes") or {}).items()}
-    fields["cures"] = tuple(Cured(**_known(Cured, one)) for one in fields.get("cures") or ())
+    fields["downtimes"] = {host: Downtime(**_known(Downtime, entry)) for host, entry in (fields.get("downtimes") or {}).items()}
+    fields["cures"] = tuple(Cured(**_known(Cured, entry)) for entry in fields.get("cures") or ())
     return ClusterSeen(**fields)
 
 

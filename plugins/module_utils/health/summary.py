@@ -62,7 +62,7 @@ def summary(topology: Topology, seen: Observation) -> Dict[str, Any]:
             }
             for n in topology.nodes
         },
-        "cures": [str(one) for one in (seen.cluster.cures if seen.cluster else ())[-CURES:]],
+        "cures": [str(cure) for cure in (seen.cluster.cures if seen.cluster else ())[-CURES:]],
         "endpoint": serving[0].http.url if serving else None,
         "problems": problems,
     }

@@ -185,8 +185,8 @@ class NodeShardsWait:
         if met:
             return met
         silent = checks.node_problem(self._topology, seen, self._host)
-        found = [silent] if silent else checks.expected_problems(self._topology, seen, self._host, self._expect)
-        missing = "; ".join(problem.text for problem in found) or None
+        findings = [silent] if silent else checks.expected_problems(self._topology, seen, self._host, self._expect)
+        missing = "; ".join(problem.text for problem in findings) or None
         if self._protection is None:
             return missing
         unnoted = self._protection.note_owners(seen, self._expect, missing is None)

@@ -307,5 +307,5 @@ def nobody_leads(topology: Topology, seen: Observation) -> str:
 
 def nobody_else(topology: Topology, seen: Observation) -> str:
     """Describe which member leads and why no other member can take over."""
-    found = [str(problem) for problem in checks.member_problems(topology, seen)]
-    return "%s leads, and no other member can take over: %s" % (seen.leader, "; ".join(found) or "there is none that may")
+    findings = [str(problem) for problem in checks.member_problems(topology, seen)]
+    return "%s leads, and no other member can take over: %s" % (seen.leader, "; ".join(findings) or "there is none that may")

@@ -1,4 +1,4 @@
-"""Snapshots of a real etcd, and of one that is cut off."""
+"""Snapshots of a real etcd, and interrupted snapshots."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_a_snapshot_is_what_etcd_itself_restores(tmp_path: pathlib.Path) -> None
 
 @pytest.mark.parametrize("sent", [b"", b"x" * 20, b"x" * 5000])
 def test_what_is_not_whole_gets_no_name(tmp_path: pathlib.Path, sent: bytes) -> None:
-    """Breaks when a stream that was cut short is kept, and is what somebody has to restore from one day."""
+    """Breaks when an incomplete stream is kept as a backup."""
     line = json.dumps({"result": {"remaining_bytes": "0", "blob": base64.b64encode(sent).decode()}}).encode() + b"\n"
     server = Server(lambda _method, _path, _body: (200, line))
     try:
@@ -51,7 +51,7 @@ def test_what_is_not_whole_gets_no_name(tmp_path: pathlib.Path, sent: bytes) -> 
     assert list(tmp_path.iterdir()) == []
 
 
-def test_an_etcd_that_is_gone_is_said_and_leaves_nothing(tmp_path: pathlib.Path) -> None:
+def test_an_unreachable_etcd_is_reported_and_leaves_no_file(tmp_path: pathlib.Path) -> None:
     """Breaks when an unreachable member makes a traceback or an empty file."""
     with pytest.raises(CallFailed, match="(?i)connection refused"):
         etcd_snapshot.save("http://127.0.0.1:%d" % free_port(), str(tmp_path), NAME)

@@ -13,7 +13,7 @@ from tests.unit.helpers.cluster_world import Server
 
 
 class Member:
-    """Answers everything alike, and keeps what it was asked."""
+    """A server that records requests and always returns the same answer."""
 
     def __init__(self) -> None:
         self.status, self.document = 200, object()
@@ -42,13 +42,13 @@ def test_only_success_is_success(member: Member, document: object) -> None:
 
 
 def test_no_leader_and_no_cluster_are_answers(member: Member) -> None:
-    """Breaks when the null of a member that has no leader is taken for a leader's name, or that of a new leader for a mistake."""
+    """Breaks when null counts as a leader's name, or a new leader's null as an error."""
     member.document = {"status": "success", "data": None}
     assert (member.api.leader_url(), member.api.clusters()) == ("", ())
 
 
 @pytest.mark.parametrize("data", [[{"Name": "c"}], [1], "c", {"a": 1}])
-def test_clusters_of_another_shape_are_told_as_such(member: Member, data: object) -> None:
+def test_clusters_in_an_unknown_format_are_reported(member: Member, data: object) -> None:
     member.document = {"status": "success", "data": data}
     with pytest.raises(BadAnswer, match="a shape that isn't known"):
         member.api.clusters()
@@ -66,7 +66,7 @@ def test_which_scheduler_runs(member: Member, status: int, document: object, dyn
     assert member.api.schedules_dynamically("c") is dynamic
 
 
-def test_a_scheduler_that_cannot_be_asked_is_neither(member: Member) -> None:
+def test_a_failed_scheduler_request_is_an_error(member: Member) -> None:
     """Breaks when a leader in trouble is taken for one with a static scheduler: a repair would leave the dynamic one running."""
     member.status, member.document = 500, {"status": "error", "error": "cluster not found"}
     with pytest.raises(BadAnswer):

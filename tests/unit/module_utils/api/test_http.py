@@ -1,4 +1,4 @@
-"""The client says truthfully what happened, within its time, and never asks a proxy."""
+"""The client reports precise errors within its time limit, and uses no proxy."""
 
 from __future__ import annotations
 
@@ -144,7 +144,7 @@ def test_an_endless_answer_is_cut(serve, monkeypatch):
         Client(1).get(url)
 
 
-def test_the_environment_has_no_say(serve, monkeypatch):
+def test_proxies_of_the_environment_are_ignored(serve, monkeypatch):
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:%d" % refused_port())
     url, _server = serve(200, {"a": 1})
     assert Client(1).get(url).json() == {"a": 1}
@@ -164,7 +164,7 @@ def test_the_environment_has_no_say(serve, monkeypatch):
         (200, b"", "isn't JSON"),
     ],
 )
-def test_what_a_daemon_says_of_its_failure_is_passed_on(status, body, why):
+def test_the_error_text_of_a_daemon_is_reported(status, body, why):
     with pytest.raises(BadAnswer, match=why) as caught:
         Answer("http://192.0.2.11:8080/x", status, body).json()
     assert caught.value.status == status
@@ -188,7 +188,7 @@ def test_the_cause_at_the_end_of_a_long_chain_is_kept():
     assert len(said) < 600 < len(EXISTS)
 
 
-def test_nobody_gets_to_see_a_stack():
+def test_stack_traces_are_removed():
     """HoraeMeta's `msg` is its cause in one line, and then the stack of the process."""
     stack = "\ngithub.com/apache/incubator-horaedb-meta/pkg/coderr.(*codeError).WithCausef\n\t/build/error.go:91\nnet/http.(*conn).serve\n\t/go/server.go:3311"
     body = {"status": "error", "error": "(#500)get cluster", "msg": "get cluster: (#404)cluster not found, cause:cluster name:nope" + stack}
@@ -197,14 +197,14 @@ def test_nobody_gets_to_see_a_stack():
     assert str(caught.value).endswith(": (#500)get cluster: get cluster: (#404)cluster not found, cause:cluster name:nope")
 
 
-def test_a_daemon_is_asked_where_it_was_started_while_another_program_has_its_new_port(serve):
+def test_the_former_port_is_used_while_another_program_has_the_new_port(serve):
     """Breaks when a leader whose new port is node_exporter's looks as if it hung, and is killed."""
     started, _server = serve(200, {"it": "leads"})
     exporter, _server = serve(404, b"404 page not found")
     assert Daemon(Place(exporter, started), Client()).call("GET", "").json() == {"it": "leads"}
 
 
-def test_a_daemon_that_was_restarted_is_asked_at_its_new_port_from_then_on(serve):
+def test_the_new_port_is_used_after_a_restart(serve):
     """Breaks when it looks dead after its restart, or when what has got its former port since is taken for it."""
     stranger, _server = serve(404, b"404 page not found")
     url, _server = serve(200, {})

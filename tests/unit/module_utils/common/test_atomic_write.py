@@ -38,7 +38,7 @@ def test_it_has_its_mode_before_it_appears(tmp_path: pathlib.Path) -> None:
     assert path.stat().st_mode & 0o777 == 0o640
 
 
-def test_a_failure_leaves_the_former_one_alone(tmp_path: pathlib.Path) -> None:
+def test_a_failure_keeps_the_previous_file(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "file"
     path.write_bytes(b"former")
     with pytest.raises(OSError, match="full"), replacing(str(path)) as stream:

@@ -1,4 +1,4 @@
-"""A lock that is a file. What a module's own lock adds to it: tests/unit/module_utils/service/test_lock.py."""
+"""File locks. The module's lock is tested in tests/unit/module_utils/service/test_lock.py."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def test_without_a_timeout_it_is_waited_for(tmp_path: pathlib.Path) -> None:
 
 
 def test_a_file_that_its_holder_took_away_is_no_lock(tmp_path: pathlib.Path) -> None:
-    """Breaks when whoever waited holds a file that nobody else can find."""
+    """Breaks when a waiting process locks a deleted file."""
     path, inside = tmp_path / "folder" / "lock", []
 
     def wait() -> None:
@@ -54,7 +54,7 @@ def test_a_file_that_its_holder_took_away_is_no_lock(tmp_path: pathlib.Path) -> 
     assert inside == [True]
 
 
-def test_nothing_is_made_without_being_asked_to(tmp_path: pathlib.Path) -> None:
+def test_files_are_only_created_on_request(tmp_path: pathlib.Path) -> None:
     with pytest.raises(FileNotFoundError), locked(str(tmp_path / "lock"), os.O_RDONLY):
         raise AssertionError
     assert os.listdir(tmp_path) == []

@@ -20,7 +20,7 @@ def captured(daemons, case):
 
 @pytest.fixture
 def dynamic(make_world):
-    """The cluster of the captures, whole: its nodes were .31 to .33, and are those of the world here."""
+    """The healthy cluster of the captures, with the fake cluster's nodes in place of .31 to .33."""
     world = make_world(topology_type="dynamic")
     for host, shards in SHARDS.items():
         world.nodes[host].shards = dict.fromkeys(shards, "Ready")
@@ -48,7 +48,7 @@ def test_all_well(dynamic):
 
 
 def test_the_mapping_is_lost_while_all_nodes_serve(dynamic):
-    """Diagnosis and nodes say that all is well, and every table is gone."""
+    """Diagnosis and nodes report no problem, although every table is unreachable."""
     dynamic.view_is("node shards, mapping lost while all nodes serve")
     dynamic.diagnosis_is("diagnose, mapping lost while all nodes serve")
     texts = [problem.text for problem in judge(dynamic)]
@@ -81,7 +81,7 @@ def test_the_view_names_a_dead_node(dynamic):
 
 @pytest.mark.parametrize("path", ["/debug/leader", "/api/v1/clusters"])
 def test_static_answers_are_understood(world, path):
-    """What the static cluster of the captures answered is read without a complaint about its shape."""
+    """The captured answers of a static cluster are parsed without errors."""
     world.broken[path] = (200, captured("horaemeta", path.rsplit("/", 1)[-1]))
     seen = observe(world.topology)
     assert not [error for member in seen.members for error in member.errors]

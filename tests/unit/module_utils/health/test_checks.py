@@ -1,4 +1,4 @@
-"""The gate lets nothing pass that isn't whole, and says who is missing what. Every case breaks one thing of a whole cluster."""
+"""The checks report each defect with its host. Every case breaks one part of a healthy cluster."""
 
 from __future__ import annotations
 
@@ -177,7 +177,7 @@ def test_nothing_answers(world):
     assert len(found) == 6
 
 
-def test_members_without_nodes_wait_for_as_many_as_they_were_told(world):
+def test_members_without_nodes_wait_for_the_configured_node_count(world):
     world.view = []
     for node in world.nodes.values():
         node.shards = {}

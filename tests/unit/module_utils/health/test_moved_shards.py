@@ -1,4 +1,4 @@
-"""Who gave shards away while it ran, and who has joined and has none yet."""
+"""Running data nodes that gave shards away, and new data nodes without shards."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def test_a_data_node_whose_shard_went_elsewhere_is_known(make_world: Callable[..
 
 
 def test_who_had_the_shards_of_another_is_known_until_it_was_restarted(make_world: Callable[..., World]) -> None:
-    """Breaks when a shard may come back to a process that had it while its data node was away: everything is where it was, and rows would be lost."""
+    """Breaks when a shard may return to a process that had it while its data node was away. The map looks unchanged, but rows would be lost."""
     world = make_world(topology_type="dynamic", nodes=3)
     topology = world.topology
     recorded(world)
@@ -48,14 +48,14 @@ def test_who_had_the_shards_of_another_is_known_until_it_was_restarted(make_worl
     recorded(world)
     moved_shards.note_restart(topology, "db2", 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db3",)
-    # Its own process is a new one; those that live had shards of it.
+    # Its own process is new. The other running processes had its shards.
     moved_shards.note_return(topology, ["db3"], 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db1", "db2")
 
 
 @pytest.mark.parametrize("returned", [["db1", "db2", "db3"], ["db4"], []])
-def test_nobody_had_the_shards_of_a_cluster_that_was_down_or_of_a_node_that_is_new(make_world: Callable[..., World], returned: list[str]) -> None:
-    """Breaks when everything is restarted once more after stop.yml, or because a data node has joined."""
+def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(make_world: Callable[..., World], returned: list[str]) -> None:
+    """Breaks when all nodes are restarted again after stop.yml, or because a data node has joined."""
     world = make_world(topology_type="dynamic", nodes=3)
     recorded(world)
     [*_, last] = world.topology.nodes
@@ -64,8 +64,8 @@ def test_nobody_had_the_shards_of_a_cluster_that_was_down_or_of_a_node_that_is_n
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
 
 
-def test_who_had_the_shards_of_one_that_was_replaced_is_known(make_world: Callable[..., World]) -> None:
-    """Breaks when a data node that stands for a dead one, or has got another address, takes shards from processes that nobody restarts."""
+def test_the_former_owners_of_a_replaced_node_are_found(make_world: Callable[..., World]) -> None:
+    """Breaks when a replaced or moved data node takes shards from processes that aren't restarted."""
     world = make_world(topology_type="dynamic", nodes=3)
     recorded(world)
     [first, *others] = world.topology.nodes
@@ -74,7 +74,7 @@ def test_who_had_the_shards_of_one_that_was_replaced_is_known(make_world: Callab
     assert moved_shards.former_owners(topology, observe(topology)) == ("db2", "db3")
 
 
-def test_one_that_has_joined_is_waited_for(make_world: Callable[..., World]) -> None:
+def test_the_wait_includes_a_new_node(make_world: Callable[..., World]) -> None:
     """Breaks when a run ends before the shards that a new data node takes have moved."""
     world = make_world(topology_type="dynamic", nodes=3)
     for shard in (2, 5):

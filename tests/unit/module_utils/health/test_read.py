@@ -1,4 +1,4 @@
-"""Whatever daemons do, a look at the cluster ends in time and says what was seen."""
+"""Reading the cluster ends in time and reports the state, even if daemons fail."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def test_a_leader_that_is_not_in_the_inventory_is_called_by_its_name(world):
 
 
 def test_a_dead_leader_is_waited_out(world, monkeypatch):
-    """Breaks when a leader that has lost its disk is judged while the others still name it: nobody knows the members then, and it is started on nothing."""
+    """Breaks when a leader that lost its disk is judged while the others still name it. The member list is then unknown, and it starts without data."""
     monkeypatch.setattr(read, "SETTLING", 0.1)
     world.members["meta1"].stop()
     seen = observe(world.topology, 5, identify=True)
@@ -105,12 +105,12 @@ def test_a_black_hole_does_not_keep_the_rest_from_being_read(world):
 
 
 @pytest.mark.parametrize(("empty", "names"), [(0, ("defaultCluster",)), (2, ("defaultCluster",)), (99, ())])
-def test_an_empty_list_is_asked_for_again_before_it_is_believed(world, empty, names):
+def test_the_request_is_repeated_after_an_empty_list(world, empty, names):
     world.empty_lists = empty
     assert observe(world.topology).cluster.names == names
 
 
-def test_a_member_without_quorum_has_no_say(world):
+def test_a_member_without_quorum_is_ignored(world):
     """It answers, and remembers a leader that is long gone."""
     world.members["meta3"].healthy = False
     world.members["meta3"].names = "meta2"
@@ -121,7 +121,7 @@ def test_a_member_without_quorum_has_no_say(world):
 
 
 @pytest.mark.parametrize("names", ["meta3", ""])
-def test_a_follower_has_no_say_in_who_leads(world, names):
+def test_a_follower_does_not_determine_the_leader(world, names):
     """Breaks when a member with outdated addresses, which can't read the leader key, makes a healthy leader unknown."""
     world.members["meta2"].names = names
     seen = observe(world.topology)
@@ -190,7 +190,7 @@ def test_a_record_that_cannot_be_read_is_not_taken_for_none(world, text, why):
     assert key in cluster.record_errors[0]
 
 
-def test_simulators_are_told_from_the_real_ones(world):
+def test_simulators_are_recognized(world):
     assert not observe(world.topology, identify=True).simulator
     world.simulator = True
     seen = observe(world.topology, identify=True)
@@ -198,13 +198,13 @@ def test_simulators_are_told_from_the_real_ones(world):
     assert seen.members[0].version == "2.1.0"
 
 
-def test_only_what_was_asked_for_is_looked_at(world):
+def test_only_the_requested_daemons_are_read(world):
     seen = observe(world.topology, members=(), nodes=["db2"], cluster=False)
     assert (seen.members, [n.host for n in seen.nodes]) == ((), ["db2"])
     assert {call.host for call in world.calls} == {"db2"}
 
 
-def test_a_node_is_asked_at_its_former_port_until_it_has_the_new_one(world):
+def test_a_node_is_read_at_its_former_port_until_its_restart(world):
     """Breaks when a changed horaedb_http_port makes nodes that serve look dead, so that the roll never begins."""
     closed_port = free_port()
     nodes = tuple(replace(node, http_port=closed_port, former_http_port=node.http_port) for node in world.topology.nodes)

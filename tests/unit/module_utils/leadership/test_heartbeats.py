@@ -53,7 +53,7 @@ def test_the_time_of_a_real_one_is_read():
 
 
 @pytest.mark.parametrize("value", [b"", b"text", b"\x18", b"\x18\xff\xff", b"\n\xff"])
-def test_what_is_no_such_message_tells_no_time(value):
+def test_an_invalid_message_has_no_time(value):
     assert heartbeats.last_touch(value) is None
 
 
@@ -66,8 +66,8 @@ def test_the_largest_gap_wraps_around(arrivals, gap):
 
 
 @pytest.mark.parametrize("phases", [(0.0, 0.3, 0.5), (1.9, 0.1, 0.8), (0.7,)])
-def test_a_planned_move_is_asked_for_in_a_gap(world, phases):
-    """Breaks when a move is asked for at a moment of no choice: a heartbeat that comes while the new leader loads deadlocks it."""
+def test_a_planned_move_is_requested_in_a_gap(world, phases):
+    """Breaks when a move is requested at a random moment. A heartbeat deadlocks a new leader that is loading."""
     time = Time(world, phases)
     start, length = heartbeats.largest_gap(list(phases), 2.0)
     assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, time) == pytest.approx(length, abs=0.1)
@@ -84,19 +84,19 @@ def test_with_many_data_nodes_there_is_no_gap_to_wait_for(make_world, nodes):
     assert time.now == 100.0
 
 
-def test_where_the_heartbeats_fill_the_time_nothing_is_waited_for(world):
+def test_no_wait_without_a_gap_between_heartbeats(world):
     time = Time(world, tuple(number / 5 for number in range(10)))
     assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, time) is None
     assert time.now - 100.0 < 2.3
 
 
-def test_where_nothing_is_written_down_nothing_is_waited_for(world):
+def test_no_wait_without_heartbeat_records(world):
     time = Time(world, ())
     assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, time) is None
     assert time.now == 100.0
 
 
-def test_a_leader_that_cannot_be_asked_costs_no_wait(world):
+def test_no_wait_for_an_unreachable_leader(world):
     topology, member, time = world.topology, leader(world), Time(world, ())
     world.stop()
     assert heartbeats.wait_for_gap(topology, member, 0.3, time) is None
@@ -144,7 +144,7 @@ def test_a_roll_of_three_moves_the_leadership_once(world):
 
 
 def test_a_members_roll_and_a_data_nodes_roll_move_it_once(world):
-    """The move away from the leader, which is rolled last, tells the data nodes as well."""
+    """The move away from the leader, which is restarted last, also provides the time for the data nodes' restarts."""
     time = Time(world, (0.2, 0.9, 1.6))
     for host in ("meta2", "meta3", "meta1"):
         transfer.Wish(world.topology, "away", host, 2.0).fulfil(10.0, time)

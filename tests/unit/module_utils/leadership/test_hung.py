@@ -1,4 +1,4 @@
-"""A leader that hangs: told from everything that only looks like it, handed on, killed where it is, and never taken for ready."""
+"""A hung leader: detection, handover, kill, and the checks for readiness."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ def states(world):
     return {member.host: member.state for member in look(world, nodes=()).members}
 
 
-def test_a_leader_that_hangs_is_told_from_its_followers(world):
+def test_only_the_hung_leader_counts_as_hung(world):
     """Breaks when a follower, which forwards to it and looks as dead, is taken for hung: it would be killed."""
     world.hangs = {"meta1"}
     assert states(world) == {"meta1": State.HUNG, "meta2": State.WELL, "meta3": State.WELL}
 
 
 def test_a_member_that_hangs_and_leads_no_longer_is_still_seen(world):
-    """It names itself for ever, and whoever is connected to it is cut off, with a healthy leader beside it."""
+    """It names itself permanently and blocks its clients, even beside a healthy leader."""
     world.hangs, world.leader = {"meta2"}, "meta1"
     seen = look(world)
     assert (seen.hung, seen.leader, seen.member("meta1").answers) == (("meta2",), "meta1", True)
@@ -79,7 +79,7 @@ def test_a_leader_that_answers_the_second_time_is_slow(world):
     assert not checks.member_problems(world.topology, seen)
 
 
-def test_a_leader_that_was_deposed_while_it_was_asked_does_not_hang(world):
+def test_a_leader_that_is_deposed_during_the_request_does_not_hang(world):
     """Breaks when a member is killed that was only slow to give way to the next leader."""
     questions = []
 
@@ -173,13 +173,13 @@ def test_a_leader_that_hangs_hands_over(world, state):
 
 
 def test_a_move_whose_new_leader_hangs_goes_on_to_the_next(world):
-    """Breaks when a move ends with a leader that never answered, or with the one that it was to leave."""
+    """Breaks when a move ends with a leader that never answered, or with the original leader."""
     world.hangs_when_elected = 1
     assert Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0).after == "meta3"
     assert world.moves == [("meta1", "meta2"), ("meta2", "meta3")]
 
 
-def test_a_move_that_hangs_until_nobody_is_left_names_whom_to_end(world):
+def test_a_move_reports_the_hung_members_if_no_successor_is_left(world):
     """Breaks when a playbook waits in vain for members that only a kill on their own hosts can bring back."""
     world.hangs_when_elected = 2
     with pytest.raises(TransferRefused) as refused:
@@ -195,7 +195,7 @@ def test_a_member_that_cannot_read_who_leads_is_the_last_choice(world):
     assert world.moves == [("meta1", "meta3")]
 
 
-def test_a_leader_that_hangs_with_nobody_to_take_over_is_named(world):
+def test_a_hung_leader_without_a_successor_is_reported(world):
     world.hangs = {"meta1", "meta2", "meta3"}
     with pytest.raises(TransferRefused) as refused:
         Wish(world.topology, "away", "meta2", 2.0).fulfil(20.0)
@@ -203,7 +203,7 @@ def test_a_leader_that_hangs_with_nobody_to_take_over_is_named(world):
 
 
 def test_what_was_handed_back_by_members_that_hang_was_moved(world):
-    """A leader that begins anew has heard no data node, whoever it is. Breaks when a node that is away waits for another one."""
+    """A leader that is elected again has received no heartbeats. Breaks when an absent node waits for another leader."""
     world.hangs_when_elected = 2
     assert Wish(world.topology, "moved", None, 2.0).fulfil(20.0).after == "meta1"
 
@@ -244,7 +244,7 @@ def test_a_well_cluster_is_left_alone(world):
     assert (world.moves, world.revoked) == ([], [])
 
 
-def test_the_gate_hands_on_and_says_who_is_to_be_killed(world):
+def test_the_gate_moves_the_leadership_and_reports_the_hung_member(world):
     """Breaks when a wait takes a hung leader's cluster for ready, or only waits for it."""
     world.hangs = {"meta1"}
     with pytest.raises(verify.Failed) as failed:
@@ -325,7 +325,7 @@ def test_a_follower_of_a_leader_that_hangs_is_never_killed(world):
 
 
 def test_a_keeper_that_was_faster_is_enough(world):
-    """Breaks when the process is killed that somebody else has just started."""
+    """Breaks when a process is killed that has just replaced the hung process."""
     world.hangs, world.leader = {"meta1"}, "meta2"
 
     def somebody_else(unit):
@@ -336,7 +336,7 @@ def test_a_keeper_that_was_faster_is_enough(world):
     assert unit.kills == 0
 
 
-def test_a_single_member_is_killed_where_nobody_can_take_over(make_world):
+def test_a_single_member_is_killed_without_a_successor(make_world):
     world = make_world(members=1)
     world.hangs = {"meta1"}
     _member, unit = cured(world)
@@ -357,7 +357,7 @@ def test_a_member_that_etcd_needs_is_killed_when_another_one_is_back(world, monk
     assert not back or healthy == 5 * [0]
 
 
-def test_where_all_members_hang_one_is_the_first(world):
+def test_one_member_is_killed_first_if_all_hang(world):
     """Breaks when each of them waits for another one to take over."""
     world.hangs = {"meta1", "meta2", "meta3"}
     unit = Unit(world, "meta1")
@@ -383,7 +383,7 @@ def test_a_member_that_was_cured_too_often_is_left_for_a_human(world):
 
 
 def test_another_member_s_cure_makes_room(world):
-    """Breaks when a series of hangs that goes through several members ends a run as that of one sick member."""
+    """Breaks when hangs of several members count as hangs of a single member."""
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.add_cures(*cures.MOST * ["meta1"], "meta2", "meta1")
     assert cured(world)[1].kills == 1

@@ -47,13 +47,13 @@ def test_a_member_is_ready_when_it_votes_in_sync(world):
     assert wanted.poll(0) is not None
 
 
-def test_a_member_does_not_wait_for_another_one_that_is_down(world):
+def test_a_member_does_not_wait_for_a_stopped_member(world):
     wanted = until(world, "member", "meta3")
     world.members["meta2"].stop()
     assert wanted.poll(0) is None
 
 
-def test_a_node_may_start_when_somebody_leads_and_is_reached(world):
+def test_a_node_may_start_when_the_leader_is_reachable(world):
     """Breaks when HoraeDB is started before HoraeMeta's first election is over, or beside a proxy that doesn't reach it: it gives up at once."""
     proxied = {**world.topology.to_dict(), "meta_endpoint": "proxy"}
 
@@ -76,7 +76,7 @@ def test_a_node_is_ready_when_both_ports_serve(world):
     assert "isn't serving" in wanted.poll(0)
 
 
-def test_a_node_that_is_cut_off_from_the_members_is_said_to_be(world):
+def test_a_node_that_is_cut_off_from_the_members_is_reported(world):
     """Breaks when an operator looks for a fault in HoraeDB, and it is a firewall."""
     world.nodes["db1"].grpc.close()
     proxied = {**world.topology.to_dict(), "meta_endpoint": "proxy"}
@@ -115,7 +115,7 @@ def test_a_wrong_protection_is_refused_with_a_sentence(world, build, spec, why):
 
 
 def test_without_protection_a_wait_only_looks(world):
-    """Breaks when a predicate acts: what is only waited for moves nobody's leadership."""
+    """Breaks when a predicate moves the leadership."""
     wanted = until(world, "node_shards", "db1", expect=[0, 3, 6])
     world.nodes["db1"].http.stop()
     for elapsed in (0, 4, 8, 30):
@@ -147,7 +147,7 @@ def test_protection_is_tried_again_until_a_move_was_seen(world):
     assert world.leader == "meta2"
 
 
-def test_protection_when_the_leader_died_asks_the_new_one(world):
+def test_protection_uses_the_new_leader_after_the_leader_died(world):
     wanted = restarting(world)
     world.nodes["db1"].http.stop()
     world.members["meta1"].stop()
@@ -160,7 +160,7 @@ def test_protection_when_the_leader_died_asks_the_new_one(world):
 
 
 def test_a_node_that_answers_is_given_a_tick_of_the_scheduler_and_no_longer(world):
-    """A move would make it wait for the new leader's first tick; but after 8 s it would be forgotten if nobody hears it."""
+    """A move would make it wait for the new leader's first tick. But after 8 s without heartbeats it would be forgotten."""
     wanted = restarting(world)
     world.nodes["db1"].shards = {}
     for elapsed in (4, 5, 5.9):
@@ -177,7 +177,7 @@ def test_a_node_that_is_back_in_time_costs_no_move(world):
 
 
 @pytest.mark.parametrize("options", [{"topology_type": "dynamic"}, {"members": 1}])
-def test_protection_is_for_static_clusters_with_somebody_to_take_over(make_world, options):
+def test_protection_needs_a_static_cluster_and_a_successor(make_world, options):
     world = make_world(**options)
     wanted = restarting(world)
     world.nodes["db1"].http.stop()
@@ -186,14 +186,14 @@ def test_protection_is_for_static_clusters_with_somebody_to_take_over(make_world
 
 
 def test_who_had_the_shards_of_a_slow_node_is_noted_until_its_own_restart(make_world):
-    """Breaks when a restart that took too long leaves a data node that may lose rows, or when that is said of it for ever."""
+    """Breaks when a slow restart leaves a data node that may lose rows, or when this is reported permanently."""
     world = make_world(topology_type="dynamic")
     seen = observe(world.topology)
     verify.write_record(world.topology, seen, verify.assignment_of(world.topology, seen), 1.0)
     shards = seen.node("db1").shards
     wanted = restarting(world, expect=list(shards))
     view, world.nodes["db1"].shards = world.view, {}
-    # However long it takes: while nobody else has them, nobody has to be restarted.
+    # No restart is needed as long as no other node has the shards.
     wanted.poll(40)
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
     world.view = [(shard, world.nodes["db2"].name) for shard, _name in view]
@@ -209,7 +209,7 @@ def test_who_had_the_shards_of_a_slow_node_is_noted_until_its_own_restart(make_w
 
 
 class Clock:
-    """Real time for what is asked, and only noted for what is slept after it."""
+    """A clock with real time for requests, which only records sleeps."""
 
     def __init__(self):
         self.slept = []
@@ -237,7 +237,7 @@ def test_a_leadership_that_does_not_move_does_not_keep_a_node_from_its_restart(w
 
 
 @pytest.mark.parametrize("options", [{"topology_type": "dynamic"}, {"members": 1}])
-def test_in_step_is_for_static_clusters_with_somebody_to_take_over(make_world, options):
+def test_in_step_needs_a_static_cluster_and_a_successor(make_world, options):
     world, clock = make_world(**options), Clock()
     restart.for_restart(protection(world, in_step=True)).before_restart(clock)
     assert (world.moves, clock.slept) == ([], [])

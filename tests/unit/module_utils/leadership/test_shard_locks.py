@@ -52,7 +52,7 @@ def test_no_member_is_stopped_while_a_data_node_renews_a_lock_for_the_only_time(
 
 
 def test_a_leadership_that_comes_back_during_the_wait_is_moved_again(world):
-    """Breaks when a playbook stops the leader, because somebody else has moved the leadership while it waited for a lock."""
+    """Breaks when a playbook stops the leader, because the leadership moved during the wait for a lock."""
 
     class Elections(Renewals):
         def sleep(self, seconds):
@@ -88,7 +88,7 @@ def test_another_nodes_lock_is_not_waited_for(world):
     assert clock.now == 0
 
 
-def test_what_is_never_renewed_keeps_nobody_for_more_than_half_of_its_time(world):
+def test_the_wait_for_a_lock_without_renewals_ends_after_half_of_its_time(world):
     clock = Clock()
     world.hold_lock(0, "db1", 14)
     shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), clock=clock)
@@ -96,7 +96,7 @@ def test_what_is_never_renewed_keeps_nobody_for_more_than_half_of_its_time(world
 
 
 def test_without_etcd_a_restart_is_held_up_for_a_moment_alone(world):
-    """Breaks when an only member that says nothing after its start has a data node restarted at the wrong moment, or when a dead one keeps all waiting."""
+    """Breaks when a single member that is silent after its start causes a badly timed restart of a data node, or when a dead member blocks the wait."""
     clock = Clock()
     for member in world.members.values():
         member.stop()
@@ -121,5 +121,5 @@ def test_a_lock_names_its_holder_in_protobuf(name):
 
 
 @pytest.mark.parametrize("value", [b"", b"\n", b"\n\x05abc", b"192.0.2.21:8831", b"\n\x80"])
-def test_a_lock_that_is_no_message_names_nobody(value):
+def test_an_invalid_lock_has_no_owner(value):
     assert shard_locks.lock_holder(value) == ""

@@ -49,13 +49,13 @@ def test_moved_changes_the_leader_every_time(world):
 
 @pytest.mark.parametrize("answers", [[ELECTION], [ELECTION, ELECTION, ELECTION], [LIE], [LIE, ELECTION]])
 def test_what_the_move_answers_is_not_what_counts(world, answers):
-    """It may fail in an election, and it may say ok and nothing happens: what is seen decides, and it is tried again."""
+    """A move may fail in an election, or report success without effect. It is repeated until the new leader is observed."""
     world.move_answers = list(answers)
     assert fulfil(world, "away", "meta1").after == "meta2"
     assert len(world.moves) == len(answers) + 1
 
 
-def test_it_gives_up_and_says_what_the_last_answer_was(world):
+def test_a_timeout_reports_the_last_answer(world):
     world.move_answers = [ELECTION] * 50
     with pytest.raises(TransferRefused, match=r"after 1 s: meta1 couldn't hand its leadership to meta2: .*leader changed"):
         fulfil(world, "away", "meta1", timeout=1.0)
@@ -90,8 +90,8 @@ def test_a_member_that_cannot_read_who_leads_blocks_no_move_and_gets_no_leadersh
     assert world.moves == [("meta1", "meta3")]
 
 
-def test_the_leader_is_looked_up_anew_for_every_try(world):
-    """Between two tries somebody else won an election: the next try must not go to the old leader."""
+def test_the_leader_is_looked_up_for_every_attempt(world):
+    """Another member won an election between two attempts, so the next request must not go to the old leader."""
     original = world.move
 
     def elected_meanwhile(asked, name):
@@ -175,7 +175,7 @@ def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
 
 
 @pytest.mark.usefixtures("impatient")
-def test_where_the_quorum_is_lost_a_stop_costs_nothing(world):
+def test_a_stop_is_allowed_if_the_quorum_is_already_lost(world):
     for member in world.members.values():
         member.healthy = False
     moved = fulfil(world, "away", "meta1")
@@ -183,7 +183,7 @@ def test_where_the_quorum_is_lost_a_stop_costs_nothing(world):
     assert "no quorum" in moved.why
 
 
-def test_a_single_member_has_nobody_to_hand_over_to(make_world):
+def test_a_single_member_has_no_successor(make_world):
     world = make_world(members=1)
     moved = fulfil(world, "away", "meta1")
     assert (moved.before, moved.after) == ("meta1", "meta1")
@@ -226,7 +226,7 @@ def test_a_member_that_is_killed_late_in_a_move_is_waited_for(world, monkeypatch
     assert "the quorum is 2" in move.poll(19.0)
 
 
-def test_while_somebody_hangs_the_next_one_is_waited_for_too(world, monkeypatch):
+def test_a_hang_extends_the_wait_for_the_next_member(world, monkeypatch):
     """Breaks when an upgrade ends red at the second hang in a row: a quorum is missing for longer than one killed member is away."""
     monkeypatch.setattr(transfer, "SETTLED", 8.0)
     move = transfer.Move(world.topology, lambda host, _before: host != "meta1", 2.0, stopping="meta1")
@@ -237,7 +237,7 @@ def test_while_somebody_hangs_the_next_one_is_waited_for_too(world, monkeypatch)
     for elapsed in (1.0, 9.0, 17.0):
         assert "the quorum is 2" in move.poll(elapsed)
     world.hangs = set()
-    # What was killed then comes back later than one that was merely stopped.
+    # A killed member returns later than a stopped member.
     assert "the quorum is 2" in move.poll(18.0)
     assert "the quorum is 2" in move.poll(37.9)
     with pytest.raises(transfer.TransferRefused):
@@ -250,8 +250,8 @@ def test_a_move_has_the_time_for_two_hangs(world, monkeypatch):
     assert Wish(world.topology, "away", "meta1").fulfil(transfer.TIMEOUT, Clock()).elapsed >= 45
 
 
-def test_who_leads_after_a_first_look_at_nobody_is_not_deposed(world, monkeypatch):
-    """Breaks when a leader that has just been elected is asked to hand on as well, which is another election."""
+def test_a_leader_that_is_elected_during_the_move_stays(world, monkeypatch):
+    """Breaks when a newly elected leader has to hand over too, which causes another election."""
     looks, done = [], ["the leader key named meta2, which doesn't lead, and was released", None]
     look = transfer.look
     monkeypatch.setattr(transfer, "look", lambda *given: looks.append(1) or replace(look(*given), leader=None if len(looks) == 1 else "meta1"))

@@ -1,4 +1,4 @@
-"""What is waited for, as a task says it."""
+"""The conditions that a task can wait for."""
 
 from __future__ import annotations
 

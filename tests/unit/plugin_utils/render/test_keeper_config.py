@@ -1,4 +1,4 @@
-"""What the role puts beside the program: its file, the units of a single member, and the systemd unit."""
+"""The keeper's installed files: program, configuration and systemd units."""
 
 from __future__ import annotations
 
@@ -84,14 +84,14 @@ def test_the_silence_fits_between_a_healthy_node_and_the_10_seconds(
 
 
 def test_a_member_among_others_may_not_be_restarted() -> None:
-    """Breaks when a keeper could restart HoraeMeta where a move is enough."""
+    """Breaks when a keeper could restart HoraeMeta although a move is enough."""
     result = derived(topology())
     assert result["config"]["restart_file"] == ""
     assert set(units_of(result)) == {"horaedb-shard-keeper-kill.path", "horaedb-shard-keeper-kill.service"}
 
 
 def test_the_only_member_is_restarted_by_systemd() -> None:
-    """Breaks when the path that systemd watches isn't the one that the keeper makes, or when the wish is never taken away."""
+    """Breaks when the request isn't removed before the restart."""
     result = derived(topology(1))
     lines = units_of(result)["horaedb-shard-keeper-restart.service"].splitlines()
     request = result["config"]["restart_file"]
@@ -101,7 +101,7 @@ def test_the_only_member_is_restarted_by_systemd() -> None:
 @pytest.mark.parametrize("members", [1, 3])
 @pytest.mark.parametrize("helper", ["restart", "kill"])
 def test_a_wish_is_seen_by_systemd_and_taken_away(members: int, helper: str) -> None:
-    """Breaks when the path that systemd watches isn't the one that the keeper makes, or when a wish is fulfilled for ever."""
+    """Breaks when systemd watches another path than the keeper creates, or repeats a request endlessly."""
     result = derived(topology(members))
     units, request = units_of(result), result["config"][helper + "_file"]
     name = "horaedb-shard-keeper-%s" % helper
@@ -129,7 +129,7 @@ esac
 
 @pytest.mark.parametrize(("age", "killed"), [(10.0, True), (0.0, False), (None, False)])
 def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age: float | None, killed: bool) -> None:
-    """Breaks when one that was started after the wish is killed, when SIGTERM is sent, or when a stopped member makes the unit fail."""
+    """Breaks when a process that started after the request is killed, when SIGTERM is sent, or when a stopped member makes the unit fail."""
     text = units_of(derived(topology()))["horaedb-shard-keeper-kill.service"].replace("\\\n", "")
     # As systemd reads it; the age by which a process counts as old is made as short as a test waits.
     command = next(line for line in text.splitlines() if line.startswith("ExecStart=")).split("=", 1)[1].replace("$$", "$")
@@ -137,7 +137,7 @@ def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age
     command = command.replace("-ge 300 ]", "-ge %d ]" % (300 if age == 0.0 else 20))
     (tmp_path / "systemctl").write_text(SYSTEMCTL)
     (tmp_path / "systemctl").chmod(0o755)
-    # A name with brackets and a blank, as nobody would have but anybody could.
+    # A process name may contain brackets and spaces.
     sleep = tmp_path / "a ) b"
     shutil.copy("/bin/sleep", sleep)
     with subprocess.Popen([str(sleep), "60"]) as member:
@@ -166,7 +166,7 @@ def test_changed_units_of_the_restart_make_the_keeper_another_generation(monkeyp
 
 
 def test_a_host_without_a_member_is_refused_in_a_sentence() -> None:
-    """Breaks when somebody puts the role on a data node."""
+    """Breaks when the role accepts a host without a member."""
     with pytest.raises(AnsibleFilterError, match="keeper_config: db1 is not a HoraeMeta member"):
         FILTERS["keeper_config"](topology().to_dict(), "db1", SPEC)
 
@@ -191,6 +191,6 @@ def test_the_program_needs_nothing_but_an_old_python() -> None:
 
 
 def test_every_setting_of_the_program_comes_from_the_model() -> None:
-    """Breaks when a setting has a default that nobody wrote down."""
+    """Breaks when a setting has an implicit default."""
     config = derived(topology())["config"]
     assert set(config) == {field.name for field in dataclasses.fields(service.Settings)} - {"others"} | {"members", *decisions.DERIVED_KEYS}

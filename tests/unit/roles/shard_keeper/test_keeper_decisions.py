@@ -1,4 +1,4 @@
-"""Every decision of the keeper on its own, with a fake clock: when it acts, when it doesn't, and what it says."""
+"""The keeper's decisions about shards, with a fake clock."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def new_keeper(now: float = T, others: tuple[str, ...] = ("m2", "m3"), settle: f
 
 
 def poll(keeper: Any, now: float, others: tuple[str, ...] = ("m2", "m3"), silent: tuple[str, ...] = (), **changes: Any) -> Any:
-    """One round: everybody is asked, and a decision."""
+    """Poll all daemons once and return the decision."""
     for node in NODES:
         if node in silent:
             keeper.failed(node, now, "connection refused")
@@ -68,7 +68,7 @@ def test_a_node_that_is_not_mapped_may_be_silent() -> None:
 
 
 def test_a_mapped_stranger_is_named() -> None:
-    """Breaks when nobody learns that a node is not watched."""
+    """Breaks when an unwatched node isn't reported."""
     decision = poll(new_keeper(), T + 1, view={**spread(), 7: ("192.0.2.99:8831",)})
     assert decision.do == service.WATCH and "192.0.2.99:8831" in decision.why
 
@@ -90,7 +90,7 @@ def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
 
 
 def test_a_node_that_this_leader_heard_is_not() -> None:
-    """Breaks when safe once means safe for ever."""
+    """Breaks when a node that was safe once counts as safe permanently."""
     keeper = service.Keeper(settings(), T - 60)
     for number in range(10):
         poll(keeper, T + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
@@ -99,7 +99,7 @@ def test_a_node_that_this_leader_heard_is_not() -> None:
     assert silent_for(keeper, 2.5, T + 26, term=2).do == service.MOVE
 
 
-def test_a_member_that_could_not_be_asked_for_a_while_still_knows_whom_it_heard() -> None:
+def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
     """Breaks when silence of the own member is taken for the end of its leadership."""
     keeper = new_keeper()
     for number in range(1, 8):
@@ -110,7 +110,7 @@ def test_a_member_that_could_not_be_asked_for_a_while_still_knows_whom_it_heard(
 
 
 def test_a_second_term_of_the_only_member_is_another_leadership() -> None:
-    """Breaks when leaderships are told apart by the leader's name: a restarted single member has forgotten everybody."""
+    """Breaks when a leadership is identified by the leader's name. A restarted single member has forgotten all nodes."""
     keeper = new_keeper(others=())
     silent_for(keeper, 1.0, others=())
     assert silent_for(keeper, 10, T + 1, others=(), term=3).do == service.WATCH
@@ -143,8 +143,8 @@ IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "about"), [case[1:] for case in IDLE_CASES], ids=[case[0] for case in IDLE_CASES])
-def test_it_is_idle_and_says_why(changes: dict[str, Any], about: str) -> None:
-    """Breaks when a move could start the dynamic scheduler in a repair, or be asked of somebody who doesn't lead."""
+def test_it_is_idle_and_reports_the_reason(changes: dict[str, Any], about: str) -> None:
+    """Breaks when a move could start the dynamic scheduler in a repair, or be requested from a follower."""
     keeper = new_keeper()
     decision = silent_for(keeper, 5, **changes)
     assert decision.do == service.IDLE and decision.about == about
@@ -176,7 +176,7 @@ UNFIT: list[tuple[str, Callable[[str, float], Any]]] = [
 
 
 @pytest.mark.parametrize("state", [case[1] for case in UNFIT], ids=[case[0] for case in UNFIT])
-def test_nobody_takes_over_who_can_not(state: Callable[[str, float], Any]) -> None:
+def test_an_unsuitable_member_is_no_successor(state: Callable[[str, float], Any]) -> None:
     """Breaks when the leadership is offered to a member that died with the node, votes for nothing or lags behind."""
     keeper = new_keeper()
     silent_for(keeper, 2.0)
@@ -206,7 +206,7 @@ def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
 
 
 def test_a_failed_move_is_tried_again_at_once_with_another_member_and_then_less_often() -> None:
-    """Breaks when a dead candidate is asked again and again, or when the log fills a disk."""
+    """Breaks when a dead candidate is tried repeatedly, or when the log fills a disk."""
     keeper = new_keeper()
     silent_for(keeper, 2.0)
     tried = []
@@ -222,7 +222,7 @@ def test_a_failed_move_is_tried_again_at_once_with_another_member_and_then_less_
     assert keeper.counts["move_failed"] == len(tried)
 
 
-def test_a_move_that_was_answered_and_is_not_seen_is_asked_for_again() -> None:
+def test_a_move_without_effect_is_repeated() -> None:
     """Breaks when an answer counts as a move."""
     keeper = new_keeper()
     silent_for(keeper, 2.5)
@@ -263,7 +263,7 @@ def test_a_process_that_was_stopped_itself_does_not_blame_the_nodes() -> None:
 
 
 def test_an_act_that_takes_long_is_not_taken_for_sleep() -> None:
-    """Breaks when the silence of the other nodes starts anew with each try that times out."""
+    """Breaks when each attempt that times out resets the silence of the nodes."""
     keeper = new_keeper()
     silent_for(keeper, 2.5)
     keeper.done(T + 5.5, "timed out")
@@ -272,7 +272,7 @@ def test_an_act_that_takes_long_is_not_taken_for_sleep() -> None:
 
 
 def test_the_only_member_is_restarted_and_not_while_the_last_restart_goes_on() -> None:
-    """Breaks when a single member is asked to hand over to nobody, or is restarted in a loop."""
+    """Breaks when a single member gets a request to hand over, or is restarted in a loop."""
     keeper = new_keeper(others=())
     assert silent_for(keeper, 5.5, others=()).do == service.WATCH
     assert poll(keeper, T + 6, others=(), silent=("db1",)).do == service.RESTART
@@ -282,7 +282,7 @@ def test_the_only_member_is_restarted_and_not_while_the_last_restart_goes_on() -
 
 
 def test_a_node_that_has_cost_a_move_gets_more_time_for_ten_minutes() -> None:
-    """Breaks when one that comes and goes costs an election each time, or when one that is back for a moment only gets more time than is left."""
+    """Breaks when a flapping node causes an election each time, or when a node that was back only briefly gets too much time."""
     keeper = new_keeper()
     assert silent_for(keeper, 2.5).do == service.MOVE
     for start, patient in ((T + 10, True), (T + 30, True), (T + 700, False)):
@@ -331,7 +331,7 @@ def test_a_map_that_comes_back_by_itself_is_left_alone() -> None:
 
 
 def test_a_shard_that_this_leader_never_mapped_is_not_worth_another_move() -> None:
-    """Breaks when a map that a move can't mend makes the leadership wander for ever."""
+    """Breaks when the leadership moves endlessly for a map that a move can't fix."""
     keeper = service.Keeper(settings(topology_type="dynamic"), T - 60)
     poll(keeper, T, etcd_leader=2, term=1, topology_type="dynamic")
     assert service.MOVE not in rounds(keeper, 120, T, **without(0, 3))

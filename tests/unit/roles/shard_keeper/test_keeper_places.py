@@ -1,4 +1,4 @@
-"""Where the keeper takes each daemon to be, by what the keeper before it has noted."""
+"""The daemons' former addresses, from the file of the previous keeper."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ AT_FORMER = {"http://192.0.2.11:8081": "http://192.0.2.11:8080"}
 CASES = [
     ("another port", [member("m1", 11)], [member("m1", 11, 8081)], AT_FORMER),
     ("and another name", [member("m1", 11), member("m2", 12)], [member("n1", 11, 8081), member("n2", 12)], AT_FORMER),
-    # Names that went on to other hosts. Whoever was asked there would be taken for the own member, which is killed for what that one does.
+    # The names moved to other hosts. The keeper must not kill its own member because of another host's answers.
     ("numbered anew", [member("m1", 11), member("m2", 12), member("m3", 13)], [member("m1", 12), member("m2", 13)], {}),
     ("another host", [member("m1", 11)], [member("m1", 14, 8081)], {}),
     ("a port that another daemon gets", [member("m1", 11)], [member("m1", 11, 8081, 8080)], {"http://192.0.2.11:8080": "http://192.0.2.11:2379"}),
@@ -35,7 +35,7 @@ CASES = [
 
 @pytest.mark.parametrize(("before", "now", "expected"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
 def test_a_daemon_is_known_by_its_host(tmp_path: pathlib.Path, before: list[decisions.Member], now: list[decisions.Member], expected: dict[str, str]) -> None:
-    """Breaks when a member that was renamed isn't found at its former port, or when another host's daemon is asked in its place."""
+    """Breaks when a renamed member isn't found at its former port, or when another host's daemon is polled instead."""
     assert former(tmp_path, before, now) == expected
 
 

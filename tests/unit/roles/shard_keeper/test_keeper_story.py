@@ -1,4 +1,4 @@
-"""What becomes of a static cluster when nodes go away without being asked to: minutes of it, with a keeper beside each member."""
+"""Minutes of a static cluster with failing data nodes and a keeper beside each member."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def test_a_silent_node_costs_one_move_and_no_shard(kind: str) -> None:
 
 @pytest.mark.parametrize("kind", ["dead", "hole"])
 def test_a_node_that_only_sends_heartbeats_is_protected_when_it_dies(kind: str) -> None:
-    """Breaks when the next leader's keeper takes such a node for one that its leader never heard."""
+    """Breaks when the next leader's keeper assumes that its leader has had no heartbeat from the node."""
     timeline = Timeline()
     timeline.at(10, lambda: timeline.set("db1", "mute"))
     timeline.at(70, lambda: timeline.set("db1", kind))
@@ -68,7 +68,7 @@ def test_a_short_silence_is_left_alone(kind: str, seconds: float) -> None:
 
 @pytest.mark.parametrize(("up", "down"), [(1, 3), (3, 3), (6, 4), (4, 12)])
 @pytest.mark.parametrize("members", [1, 3])
-def test_a_flapping_node_is_protected_and_moves_nobody_more_than_once_in_5_seconds(up: int, down: int, members: int) -> None:
+def test_a_flapping_node_is_protected_with_at_most_one_move_in_5_seconds(up: int, down: int, members: int) -> None:
     """Breaks when the pause between moves is missing, or when it is so long that a node is lost in it."""
     timeline = Timeline(members=members)
     for start in range(20, 140, up + down):

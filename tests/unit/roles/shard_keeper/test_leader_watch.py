@@ -40,7 +40,7 @@ def hung(watch: Any, at: float = 10.0, **changes: Any) -> Any:
 
 
 def test_a_leader_that_does_not_answer_twice_is_cured() -> None:
-    """Breaks when a hang is never seen, or is left where it is."""
+    """Breaks when a hang isn't detected or isn't cured."""
     watch = new_watch()
     assert poll(watch, 8.5, hangs=True).do == leader_watch.NOTHING
     order = poll(watch, 10, hangs=True)
@@ -56,7 +56,7 @@ def test_one_answer_ends_it() -> None:
 
 
 def test_a_leader_on_a_starved_machine_gets_the_time_to_load() -> None:
-    """Breaks when a leader that loads slowly is killed again and again, each time to begin anew: seen with 90 processes on two cores."""
+    """Breaks when a leader that loads slowly is killed repeatedly. This happened with 90 processes on two cores."""
     watch = new_watch()
     # 6 s for 0.06 s each; less as they get quicker.
     latency = [0.06, 0.06, 0.06, 0.001, 0.001, 0.001]
@@ -84,7 +84,7 @@ def test_a_leader_that_knows_an_older_map_than_its_etcd_is_cured() -> None:
         assert poll(watch, 10 + number, behind=number % 4).do == leader_watch.NOTHING
 
 
-def test_what_cannot_be_asked_is_not_hung() -> None:
+def test_an_unreachable_member_is_not_hung() -> None:
     """Breaks when a member that is down, or whose etcd answers nothing, is killed."""
     watch = new_watch()
     for at in range(10, 60):
@@ -93,7 +93,7 @@ def test_what_cannot_be_asked_is_not_hung() -> None:
 
 
 def test_a_look_without_an_answer_neither_adds_to_a_hang_nor_ends_it() -> None:
-    """Breaks when a member that hangs on a starved machine, which now and then doesn't even say whom it names, is never cured: seen, 4 minutes."""
+    """Breaks when a hung member on an overloaded machine isn't cured because some polls fail. This lasted 4 minutes in a test."""
     watch = new_watch()
     poll(watch, 10, hangs=True)
     watch.observe(None)
@@ -101,7 +101,7 @@ def test_a_look_without_an_answer_neither_adds_to_a_hang_nor_ends_it() -> None:
     assert poll(watch, 13, hangs=True).do == leader_watch.CURE
 
 
-def test_two_looks_that_lie_apart_say_nothing_together() -> None:
+def test_distant_observations_are_not_combined() -> None:
     """Breaks when the one from before a host was suspended counts."""
     watch = new_watch()
     poll(watch, 10, hangs=True)
@@ -124,7 +124,7 @@ def test_a_follower_is_never_touched() -> None:
 
 
 def test_a_young_process_is_not_judged() -> None:
-    """Breaks when one that was killed a moment ago is killed again."""
+    """Breaks when a member is killed again right after its start."""
     watch = new_watch()
     poll(watch, 8, hangs=True, key=None)
     watch.observe(None, gone=True)
@@ -135,7 +135,7 @@ def test_a_young_process_is_not_judged() -> None:
 
 
 def test_without_anybody_fit_it_is_killed_all_the_same() -> None:
-    """Breaks when the only member, or one whose neighbours lag, hangs for ever."""
+    """Breaks when a member without a successor hangs permanently."""
     watch = new_watch(others=())
     poll(watch, 8.5, hangs=True)
     order = poll(watch, 10, fit=(), hangs=True)
@@ -160,8 +160,8 @@ def test_a_cure_that_failed_is_tried_again_at_once() -> None:
     assert watch.counts["cure_failed"] == 1
 
 
-def test_one_that_is_left_to_a_person_is_asked_less_often() -> None:
-    """Breaks when each second leaves another connection in a member that never answers, or when nobody is told."""
+def test_a_member_that_needs_an_operator_is_polled_less_often() -> None:
+    """Breaks when connections accumulate in a hung member, or when its state isn't reported."""
     watch = new_watch()
     watch.done(hung(watch), T + 10, "", left="cured too often")
     assert (watch.state(T + 10), watch.interval(T + 10)) == (leader_watch.LEFT, leader_watch.PATIENCE)
@@ -172,7 +172,7 @@ def test_one_that_is_left_to_a_person_is_asked_less_often() -> None:
 
 
 def test_etcds_leader_that_horaemeta_does_not_name() -> None:
-    """Breaks when one that hung as it stepped down, and that etcd elects again, is left to lead nobody; or when an election looks like that."""
+    """Breaks when a member that hung when it stepped down keeps etcd's leadership, or when an election counts as such a hang."""
     for reported in ("", M2):
         watch = new_watch()
         assert [poll(watch, at, leader_url=reported, key=None).do for at in (10, 12, 14, 16, 18, 20)] == [leader_watch.NOTHING] * 6
@@ -222,14 +222,14 @@ def test_a_move_or_a_short_loss_is_not_being_cut_off() -> None:
     alone(watch, 32)
     assert poll(watch, 32.5).do == leader_watch.NOTHING
     assert alone(watch, 33).do == leader_watch.NOTHING
-    # It names another one, or nobody.
+    # It names another leader, or none.
     alone(watch, 35.5)
     assert alone(watch, 36.2, leader_url=M2).do == leader_watch.NOTHING
     assert alone(watch, 40, leader_url="").do == leader_watch.NOTHING
 
 
 def test_it_is_killed_once() -> None:
-    """Breaks when each look asks for another kill, or one that failed is never tried again."""
+    """Breaks when each poll requests another kill, or a failed request isn't repeated."""
     watch = new_watch()
     alone(watch, 10)
     order = alone(watch, 13)
@@ -252,7 +252,7 @@ def test_an_only_member_is_never_cut_off() -> None:
 # ---- The leader key
 
 
-def test_a_key_of_somebody_who_cannot_lead_is_ended_at_the_second_look() -> None:
+def test_a_stale_leader_key_is_revoked_at_the_second_poll() -> None:
     """Breaks when members wait for the lease of a dead leader, or when a planned move, in which the old leader deletes it, is crossed."""
     watch = new_watch()
     assert poll(watch, 10, leader_url=M2, key=KEY2).do == leader_watch.NOTHING
@@ -312,7 +312,7 @@ def test_a_stale_key_comes_before_a_member_that_is_not_named() -> None:
 
 
 def test_the_end_of_a_cure_is_noted_with_its_seconds() -> None:
-    """Breaks when nobody learns how long it took."""
+    """Breaks when the duration isn't recorded."""
     watch = new_watch()
     watch.done(hung(watch), T + 10.2, "", record=RECORD)
     watch.observe(None, gone=True)
@@ -339,7 +339,7 @@ EXHAUSTED = [
 
 @pytest.mark.parametrize(("history", "expected"), [case[1:] for case in EXHAUSTED], ids=[case[0] for case in EXHAUSTED])
 def test_a_few_cures_of_one_member_are_enough(history: list[tuple[str, int]], expected: bool) -> None:
-    """Breaks when a member that hangs at each start is killed for ever, or when one outage of several members is given up too soon."""
+    """Breaks when a member that hangs at each start is killed endlessly, or when an outage of several members is given up too soon."""
     now = hung_member.now_ms()
     assert (cures.count_recent([cures.key("c", now + at, member) for member, at in history], "m1") >= 3) is expected
 
@@ -350,8 +350,8 @@ def test_only_those_count_since_it_last_led_well() -> None:
     assert [cures.count_recent(keys, "m1", led) for led in (900, 110, 80, 10)] == [3, 3, 2, 0]
 
 
-def test_when_it_last_led_well_is_told_with_the_cure() -> None:
-    """Breaks when a look at one that hangs, follows, has no quorum or stays behind its etcd counts as leading well."""
+def test_a_cure_has_the_time_since_the_last_healthy_leadership() -> None:
+    """Breaks when a member that hangs, follows, has no quorum or is behind its etcd counts as a healthy leader."""
     watch = new_watch()
     assert hung(watch, 2).led >= cures.PERIOD
     poll(watch, 20)
@@ -385,7 +385,7 @@ LOOKS = st.lists(
 
 
 @given(LOOKS)
-def test_nothing_is_done_on_less_than_the_rules_ask_for(looks: list[tuple[float, Any]]) -> None:
+def test_every_action_meets_its_conditions(looks: list[tuple[float, Any]]) -> None:
     """Breaks when some order of looks leads to a kill of a member that doesn't hang, or ends the key of a leader that leads."""
     watch, now, acted, gone = new_watch(), T, T - 100.0, T - 100.0
     history: list[tuple[float, Any]] = []
@@ -421,7 +421,7 @@ def test_nothing_is_done_on_less_than_the_rules_ask_for(looks: list[tuple[float,
 
 
 class Cluster:
-    """Three members, each with a watch. An election hangs its winner by chance; a member that hangs blocks nobody but whoever follows it."""
+    """Three members, each with a watch. A new leader hangs by chance, and then blocks only its followers."""
 
     def __init__(self, seed: int, chance: float, revokes: bool = True) -> None:
         self.random, self.chance, self.revokes = random.Random(seed), chance, revokes
