@@ -17,7 +17,7 @@ import socket
 import threading
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Dict, Hashable, List, Mapping, Optional, Tuple, Type, TypeVar, Union
+from typing import Any, Callable, Dict, Hashable, List, Mapping, Optional, Tuple, TypeVar, Union
 from urllib.parse import urlsplit
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -70,13 +70,10 @@ class Unreachable(CallFailed):
 
     sentence = "%s: %s"
 
-
-class NotListening(Unreachable):
-    """The daemon doesn't listen on the port."""
-
-
-class NotSent(Unreachable):
-    """This host couldn't send the request, so the state of the daemon is unknown."""
+    def __init__(self, url: str, why: str, not_listening: bool = False, not_sent: bool = False) -> None:
+        """not_listening: the daemon doesn't have the port. not_sent: an error of this host, so the state of the daemon is unknown."""
+        super().__init__(url, why)
+        self.not_listening, self.not_sent = not_listening, not_sent
 
 
 class TimedOut(Unreachable):
@@ -137,7 +134,7 @@ class Client:
         return max(0.0, self._end - time.monotonic())
 
     def call(self, method: str, url: str, body: Any = None, headers: Optional[Mapping[str, str]] = None, keep_alive: bool = False) -> Answer:
-        """Send a request. Without an HTTP answer it raises Unreachable or a subclass. keep_alive: reuse the connection in this thread."""
+        """Send a request. Without an HTTP answer it raises Unreachable or TimedOut. keep_alive: reuse the connection in this thread."""
         idle = vars(_idle_connections) if keep_alive else {}
 
         def send(connection: http.client.HTTPConnection) -> Answer:
@@ -162,7 +159,9 @@ class Client:
                     return send(idle.pop(address))
             return send(http.client.HTTPConnection(host, port, timeout=self._patience()))
         except (OSError, ValueError, http.client.HTTPException) as error:
-            raise _failure_class(error)(url, self._reason(error)) from error
+            kind = TimedOut if isinstance(error, socket.timeout) else Unreachable
+            not_sent = isinstance(error, socket.gaierror) or getattr(error, "errno", None) in LOCAL_ERRORS
+            raise kind(url, self._reason(error), isinstance(error, ConnectionRefusedError), not_sent) from error
 
     def get(self, url: str) -> Answer:
         return self.call("GET", url)
@@ -213,14 +212,6 @@ class Client:
         return str(error) or type(error).__name__
 
 
-def _failure_class(error: Exception) -> Type[Unreachable]:
-    if isinstance(error, socket.timeout):
-        return TimedOut
-    if isinstance(error, socket.gaierror) or getattr(error, "errno", None) in LOCAL_ERRORS:
-        return NotSent
-    return NotListening if isinstance(error, ConnectionRefusedError) else Unreachable
-
-
 @dataclass
 class PolledPlace:
     """The Place of a daemon that the shard keeper polls. Daemon clears `former` after the first answer at `url`.
@@ -268,14 +259,14 @@ class Daemon:
                 # Later requests go there too.
                 self.url, self._former = url, ""
                 return answer
-            failures.append(NotListening(answer.url, "another program answers"))
+            failures.append(Unreachable(answer.url, "another program answers", not_listening=True))
             if url == self.url:
                 strange_answer = answer
         # A daemon may refuse a module's request with such a status, for example an SQL statement, but never a poll.
         if strange_answer is not None and not self._polled:
             return strange_answer
         # If the new port couldn't be tried, the daemon may be running there.
-        raise failures[0] if isinstance(failures[0], NotSent) else failures[-1]
+        raise failures[0] if failures[0].not_sent else failures[-1]
 
 
 def understood(url: str, document: Any, read: Callable[[Any], Result]) -> Result:

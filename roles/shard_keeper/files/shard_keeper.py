@@ -27,7 +27,7 @@ import time
 from functools import partial
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, NotListening, NotSent
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Unreachable
 from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, WATCH, Decision, Keeper, Member, OwnState, Settings
 from keeper_reading import read_other, read_own, read_ready_shards
 from leader_cure import Outcome, cure, move_leadership, request_unit, revoke, update_record
@@ -161,7 +161,7 @@ class Watch:
         try:
             own = read_own(self.settings, heartbeats=has_failing_node)
         except (CallFailed, ValueError) as error:
-            failure, gone = str(error), isinstance(error, NotListening)
+            failure, gone = str(error), isinstance(error, Unreachable) and error.not_listening
         with self._lock:
             now = time.monotonic()
             targets = self._keeper.targets(now, own) if own else []
@@ -216,8 +216,8 @@ class Watch:
     def _poll_node(self, name: str) -> None:
         try:
             ready = read_ready_shards(self.settings, self.settings.nodes[name])
-        except CallFailed as error:
-            if isinstance(error, NotSent):
+        except Unreachable as error:
+            if error.not_sent:
                 raise
             with self._lock:
                 self._keeper.failed(name, time.monotonic(), str(error))

@@ -13,7 +13,9 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.handove
 ROLE = pathlib.Path(__file__).resolve().parents[3] / "roles" / "shard_keeper"
 # The keeper's files import each other by their plain names.
 sys.path.insert(0, str(ROLE / "files"))
-service, decisions, reading, leader_watch, places = map(importlib.import_module, ("shard_keeper", "keeper_decisions", "keeper_reading", "leader_watch", "places"))
+service, decisions, reading, leader_watch, places = map(
+    importlib.import_module, ("shard_keeper", "keeper_decisions", "keeper_reading", "leader_watch", "places")
+)
 
 NAMES = ("m1", "m2", "m3")
 NODES = ("db1", "db2", "db3")

@@ -16,8 +16,6 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
     BadAnswer,
     Client,
     Daemon,
-    NotListening,
-    NotSent,
     PolledPlace,
     TimedOut,
     Unreachable,
@@ -217,8 +215,8 @@ def test_the_new_port_is_used_after_a_restart(serve):
         Daemon(Place("http://127.0.0.1:%d" % refused_port(), stranger), Client()).call("GET", "")
 
 
-@pytest.mark.parametrize(("error", "kind"), [(socket.gaierror(), NotSent), (OSError(errno.EMFILE, ""), NotSent), (OSError(errno.EHOSTUNREACH, ""), Unreachable)])
-def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, monkeypatch, error, kind):
+@pytest.mark.parametrize(("error", "not_sent"), [(socket.gaierror(), True), (OSError(errno.EMFILE, ""), True), (OSError(errno.EHOSTUNREACH, ""), False)])
+def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, monkeypatch, error, not_sent):
     (url, server), (former, _server), connect = serve(200, {}), serve(200, {}), socket.create_connection
 
     def fail_at_new_port(address, *args):
@@ -227,20 +225,28 @@ def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, m
         return connect(address, *args)
 
     monkeypatch.setattr(socket, "create_connection", fail_at_new_port)
-    assert pytest.raises(Unreachable, Client().get, url).type is kind
+    assert pytest.raises(Unreachable, Client().get, url).value.not_sent is not_sent
     assert Daemon(PolledPlace(url, former), Client()).call("GET", "").url == former
 
 
 @pytest.mark.parametrize(
     ("new", "former", "failure"),
-    [("daemon", "silent", None), ("daemon", "other", None), ("closed", "other", NotListening), ("other", "closed", NotListening), ("closed", "silent", TimedOut), ("other", "silent", TimedOut)],
+    [
+        ("daemon", "silent", None),
+        ("daemon", "other", None),
+        ("closed", "other", Unreachable),
+        ("other", "closed", Unreachable),
+        ("closed", "silent", TimedOut),
+        ("other", "silent", TimedOut),
+    ],
 )
 def test_a_poll_during_a_change_of_port(serve, new, former, failure):
     """Breaks when another program counts as the daemon, or a daemon that hangs at its former port as ended."""
     urls = {"daemon": serve(200, {})[0], "other": serve(200, "welcome")[0], "silent": serve(*SWALLOWED)[0], "closed": "http://127.0.0.1:%d" % refused_port()}
     place = PolledPlace(urls[new], urls[former])
-    with pytest.raises(failure) if failure else contextlib.nullcontext():
+    with pytest.raises(failure) if failure else contextlib.nullcontext() as caught:
         Daemon(place, Client(1)).call("GET", "")
+    assert not failure or caught.value.not_listening == (failure is Unreachable)
     assert place.former == (urls[former] if failure else "")
 
 
@@ -261,7 +267,7 @@ def test_a_connection_is_reused_and_replaced_after_a_restart(body):
     thread.start()
     assert [daemon.call("GET", "/").json() for _request in range(4)] == [{}] * 4
     thread.join(5)
-    pytest.raises(NotListening, daemon.call, "GET", "/")
+    assert pytest.raises(Unreachable, daemon.call, "GET", "/").value.not_listening
 
 
 def test_jobs_that_hang_are_left_behind():
