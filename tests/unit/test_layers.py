@@ -1,4 +1,4 @@
-"""Who may import whom among the packages of plugins/module_utils and plugins/plugin_utils."""
+"""The allowed imports between the packages of plugins/module_utils and plugins/plugin_utils."""
 
 from __future__ import annotations
 
@@ -76,7 +76,10 @@ LAYERS: Mapping[str, tuple[str, ...]] = {
     "plugin_utils.render": (
         "module_utils.common",
         "module_utils.model",
+        "module_utils.api",
         "module_utils.records",
+        "module_utils.health",
+        "module_utils.leadership",
         "module_utils.service",
         "plugin_utils.schema",
     ),
@@ -195,7 +198,7 @@ def circles(source: Source) -> Iterator[tuple[str, str]]:
                     waiting += source.imports.get(one, ())
 
 
-def test_nobody_imports_what_comes_after_it() -> None:
+def test_packages_import_only_lower_layers() -> None:
     assert problems(ROOT / "plugins") == []
 
 
@@ -205,7 +208,7 @@ def test_a_layer_comes_after_all_that_it_imports() -> None:
     assert [name for name, others in LAYERS.items() if name.startswith(HOSTS) and any(other.startswith(CONTROLLER) for other in others)] == []
 
 
-def test_nothing_is_allowed_that_nobody_needs() -> None:
+def test_every_allowed_import_is_used() -> None:
     assert {(name, other) for name, others in LAYERS.items() for other in others} == Source(ROOT / "plugins").between_packages()
 
 

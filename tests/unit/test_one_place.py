@@ -1,4 +1,4 @@
-"""What has to stand in one place does: the paths of the daemons' URLs, each API's in its own file; locks, whole files and their digests."""
+"""Each API's URL paths, file locks and atomic writes have one source file."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from collections.abc import Iterator
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# The shard keeper runs by itself on a host, from its own three files.
 PLUGINS = ROOT / "plugins"
 
 PATHS = {
@@ -24,7 +23,7 @@ CALLS = {"flock": "module_utils/common/file_lock.py", "fsync": "module_utils/com
 
 
 def paths(source: str) -> Iterator[tuple[str, str]]:
-    """Each path of a URL in a string of `source`, with the file where it belongs. Docstrings and what is told to operators aren't URLs."""
+    """Yield each URL path in the strings of `source`, with the file that it belongs to. Sentences are skipped."""
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, ast.Constant) and isinstance(node.value, str) and " " not in node.value.strip():
             yield from ((home, node.value) for home, pattern in PATHS.items() if pattern.search(node.value))
@@ -32,10 +31,10 @@ def paths(source: str) -> Iterator[tuple[str, str]]:
 
 def test_the_paths_of_an_api_stand_in_its_file() -> None:
     found = [
-        "%s: %s belongs into %s" % (path.relative_to(PLUGINS), text, home)
-        for path in sorted(PLUGINS.rglob("*.py"))
+        "%s: %s belongs into %s" % (path.relative_to(ROOT), text, home)
+        for path in sorted([*PLUGINS.rglob("*.py"), *ROOT.glob("roles/*/files/*.py")])
         for home, text in paths(path.read_text(encoding="utf-8"))
-        if str(path.relative_to(PLUGINS)) != home
+        if path != PLUGINS / home
     ]
     assert found == []
 

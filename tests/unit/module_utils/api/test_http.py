@@ -1,7 +1,9 @@
-"""The client says truthfully what happened, within its time, and never asks a proxy."""
+"""The client reports precise errors within its time limit, and uses no proxy."""
 
 from __future__ import annotations
 
+import contextlib
+import errno
 import json
 import socket
 import threading
@@ -9,10 +11,18 @@ import time
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import http
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, BadAnswer, Client, Daemon, Unreachable
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
+    Answer,
+    BadAnswer,
+    Client,
+    Daemon,
+    PolledPlace,
+    TimedOut,
+    Unreachable,
+)
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
 
-from tests.unit.helpers.cluster_world import Server
+from tests.unit.helpers.cluster_world import SWALLOWED, Server
 
 
 def refused_port() -> int:
@@ -37,7 +47,6 @@ def serve():
     ("url", "why"),
     [
         ("http://127.0.0.1:{closed}/", "connection refused"),
-        ("http://does-not-exist.invalid:80/", "can't be resolved"),
         ("https://127.0.0.1:1/", "not an http:// address"),
         ("http://127.0.0.1:notaport/", "notaport"),
         ("nonsense", "not an http:// address"),
@@ -133,7 +142,7 @@ def test_an_endless_answer_is_cut(serve, monkeypatch):
         Client(1).get(url)
 
 
-def test_the_environment_has_no_say(serve, monkeypatch):
+def test_proxies_of_the_environment_are_ignored(serve, monkeypatch):
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:%d" % refused_port())
     url, _server = serve(200, {"a": 1})
     assert Client(1).get(url).json() == {"a": 1}
@@ -153,7 +162,7 @@ def test_the_environment_has_no_say(serve, monkeypatch):
         (200, b"", "isn't JSON"),
     ],
 )
-def test_what_a_daemon_says_of_its_failure_is_passed_on(status, body, why):
+def test_the_error_text_of_a_daemon_is_reported(status, body, why):
     with pytest.raises(BadAnswer, match=why) as caught:
         Answer("http://192.0.2.11:8080/x", status, body).json()
     assert caught.value.status == status
@@ -177,7 +186,7 @@ def test_the_cause_at_the_end_of_a_long_chain_is_kept():
     assert len(said) < 600 < len(EXISTS)
 
 
-def test_nobody_gets_to_see_a_stack():
+def test_stack_traces_are_removed():
     """HoraeMeta's `msg` is its cause in one line, and then the stack of the process."""
     stack = "\ngithub.com/apache/incubator-horaedb-meta/pkg/coderr.(*codeError).WithCausef\n\t/build/error.go:91\nnet/http.(*conn).serve\n\t/go/server.go:3311"
     body = {"status": "error", "error": "(#500)get cluster", "msg": "get cluster: (#404)cluster not found, cause:cluster name:nope" + stack}
@@ -186,14 +195,14 @@ def test_nobody_gets_to_see_a_stack():
     assert str(caught.value).endswith(": (#500)get cluster: get cluster: (#404)cluster not found, cause:cluster name:nope")
 
 
-def test_a_daemon_is_asked_where_it_was_started_while_another_program_has_its_new_port(serve):
+def test_the_former_port_is_used_while_another_program_has_the_new_port(serve):
     """Breaks when a leader whose new port is node_exporter's looks as if it hung, and is killed."""
     started, _server = serve(200, {"it": "leads"})
     exporter, _server = serve(404, b"404 page not found")
     assert Daemon(Place(exporter, started), Client()).call("GET", "").json() == {"it": "leads"}
 
 
-def test_a_daemon_that_was_restarted_is_asked_at_its_new_port_from_then_on(serve):
+def test_the_new_port_is_used_after_a_restart(serve):
     """Breaks when it looks dead after its restart, or when what has got its former port since is taken for it."""
     stranger, _server = serve(404, b"404 page not found")
     url, _server = serve(200, {})
@@ -204,6 +213,61 @@ def test_a_daemon_that_was_restarted_is_asked_at_its_new_port_from_then_on(serve
     assert Daemon(Place(url, stranger), Client()).call("GET", "").status == 200
     with pytest.raises(Unreachable):
         Daemon(Place("http://127.0.0.1:%d" % refused_port(), stranger), Client()).call("GET", "")
+
+
+@pytest.mark.parametrize(("error", "not_sent"), [(socket.gaierror(), True), (OSError(errno.EMFILE, ""), True), (OSError(errno.EHOSTUNREACH, ""), False)])
+def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, monkeypatch, error, not_sent):
+    (url, server), (former, _server), connect = serve(200, {}), serve(200, {}), socket.create_connection
+
+    def fail_at_new_port(address, *args):
+        if address[1] == server.port:
+            raise error
+        return connect(address, *args)
+
+    monkeypatch.setattr(socket, "create_connection", fail_at_new_port)
+    assert pytest.raises(Unreachable, Client().get, url).value.not_sent is not_sent
+    assert Daemon(PolledPlace(url, former), Client()).call("GET", "").url == former
+
+
+@pytest.mark.parametrize(
+    ("new", "former", "failure"),
+    [
+        ("daemon", "silent", None),
+        ("daemon", "other", None),
+        ("closed", "other", Unreachable),
+        ("other", "closed", Unreachable),
+        ("closed", "silent", TimedOut),
+        ("other", "silent", TimedOut),
+    ],
+)
+def test_a_poll_during_a_change_of_port(serve, new, former, failure):
+    """Breaks when another program counts as the daemon, or a daemon that hangs at its former port as ended."""
+    urls = {"daemon": serve(200, {})[0], "other": serve(200, "welcome")[0], "silent": serve(*SWALLOWED)[0], "closed": "http://127.0.0.1:%d" % refused_port()}
+    place = PolledPlace(urls[new], urls[former])
+    with pytest.raises(failure) if failure else contextlib.nullcontext() as caught:
+        Daemon(place, Client(1)).call("GET", "")
+    assert not failure or caught.value.not_listening == (failure is Unreachable)
+    assert place.former == (urls[former] if failure else "")
+
+
+@pytest.mark.parametrize("body", [b"Content-Length: 2\r\n\r\n{}", b"Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"])
+def test_a_connection_is_reused_and_replaced_after_a_restart(body):
+    listener = socket.create_server(("127.0.0.1", 0))
+    daemon = Daemon(PolledPlace("http://127.0.0.1:%d" % listener.getsockname()[1], keep_alive=True), Client(10))
+
+    def answer_twice_on_two_connections():
+        with listener:
+            for _connection in range(2):
+                with listener.accept()[0] as wire:
+                    for _request in range(2):
+                        wire.recv(4096)
+                        wire.sendall(b"HTTP/1.1 200 OK\r\n" + body)
+
+    thread = threading.Thread(target=answer_twice_on_two_connections, daemon=True)
+    thread.start()
+    assert [daemon.call("GET", "/").json() for _request in range(4)] == [{}] * 4
+    thread.join(5)
+    assert pytest.raises(Unreachable, daemon.call, "GET", "/").value.not_listening
 
 
 def test_jobs_that_hang_are_left_behind():
