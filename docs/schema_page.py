@@ -26,13 +26,13 @@ key by key, as in the file:
     horaemeta_settings:
       lease-sec: 10
 
-`horaedb_object_store` and `horaedb_wal` are the tables `[analytic.storage.object_store]` and `[analytic.wal]`. null takes out a key that the
+`horaedb_object_store` and `horaedb_wal` are the tables `[analytic.storage.object_store]` and `[analytic.wal]`. null removes a key that the
 collection derives. `horaedb_environment` and `horaemeta_environment` win over
 the file, in the daemons and in preflight.
 
-Preflight holds all of it against the tables below before any host is touched: [topology.md](topology.md) has its rules. They are those of
-`horaedb_version` and `horaemeta_version`. To hold a file against
-them that is not this collection's, such as one of upstream's samples or one on a host:
+Preflight checks these values against the tables below ([rules](topology.md)), for the versions in
+`horaedb_version` and `horaemeta_version`. To check another
+file, such as one of upstream's samples:
 
     ansible localhost -m horaedb.cluster.config_check -a 'daemon=horaedb path=/etc/horaedb/horaedb.toml'
 

@@ -73,7 +73,7 @@ def _fetch_tools(tool: str) -> None:
     reason, wanted = TOOL_PACKAGES[tool]
     if shutil.which("apt-get") is None or shutil.which("dpkg") is None:
         raise LabError(f"the tests need {' and '.join(wanted.values())}: put them on PATH")
-    announce(f"unpacking {' and '.join(wanted)} into {TOOLS}, {reason}; nothing of it is installed on this machine")
+    announce(f"unpacking {' and '.join(wanted)} into {TOOLS}, {reason}; no package is installed")
     with tempfile.TemporaryDirectory(prefix="tools-", dir=CACHE) as folder:
         download = ["apt-get", "download", "--quiet", *wanted]
         # apt downloads as an unprivileged user, who can't write to a private folder.

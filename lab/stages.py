@@ -32,7 +32,7 @@ LONG_DEADLINE, LONG_NEEDS = 2160, 900
 DEADLINE, NEEDS = 1200, 600
 # Requirements of single scenarios besides Ansible and an engine. They are installed only for these scenarios.
 MORE = {"artifacts": (REGISTRY,), "airgap": (WHEELS,), "dynamic": (KAFKA,), "scale": (KAFKA,)}
-# Controller code that doesn't import Ansible, which has no type hints.
+# Controller code that doesn't build on Ansible's classes, which have no type hints.
 TYPED = [
     "plugins/plugin_utils/bundle",
     "plugins/plugin_utils/render",
@@ -44,7 +44,7 @@ TYPED = [
     ),
     "plugins/plugin_utils/inventory/cluster_model.py",
     "plugins/plugin_utils/inventory/paths.py",
-    "plugins/plugin_utils/operation/run_state.py",
+    "plugins/plugin_utils/operation",
     *(
         f"plugins/plugin_utils/preflight/{name}.py"
         for name in ("topology_rules", "placement_rules", "live_rules", "running_rules", "storage_rules", "run_rules", "inputs", "option_values", "host_script", "host_state", "host_rules")
@@ -95,6 +95,7 @@ def _lint(context: Context) -> None:
         ("ruff", "check", "--no-cache", "."),
         ("mypy", "--strict", "plugins/module_utils", *TYPED),
         ("mypy", "--strict", "lab"),
+        ("mypy", "--strict", "--no-explicit-package-bases", "roles/shard_keeper/files"),
         ("yamllint", "--strict", "."),
         ("ansible-lint", "--offline", "--strict"),
         reference.LINTER,

@@ -1,8 +1,8 @@
 ---
 # Runs roles/ROLE/tasks/TASKS.yml on one host at a time, between the operator's hooks. The first failure releases the operation lock and ends the run,
 # before a second host is down.
-- name: "{{ __step.name }}"
-  hosts: "{{ __step.groups | select('in', groups) }}"
+- name: "{{ __step.name | default('No step') }}"
+  hosts: "{{ __step.groups | default([]) | select('in', groups) }}"
   gather_facts: false
   serial: 1
   tasks:

@@ -14,7 +14,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Restore the shards where a file puts them
+  - name: Restore the shards from an assignment file
     horaedb.cluster.shard_assignment:
       topology: "{{ checked.topology }}"
       state: restored

@@ -24,7 +24,7 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Read the logs and units
     ansible.builtin.raw: "{{ checked.topology | horaedb.cluster.report_command(inventory_hostname, '1 hour ago') }}"
-    register: said
+    register: report
     changed_when: false
     no_log: true
 

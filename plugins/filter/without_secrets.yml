@@ -20,7 +20,7 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Show the end of a log
     ansible.builtin.debug:
-      msg: "{{ said.stdout | horaedb.cluster.without_secrets([horaedb_object_store]) }}"
+      msg: "{{ report.stdout | horaedb.cluster.without_secrets([horaedb_object_store]) }}"
 
 RETURN:
   _value:

@@ -44,13 +44,13 @@ options:
     default: 4294967295
 attributes:
   check_mode:
-    description: Says what it would change.
+    description: Reports the changes without making them.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
-    description: What is so already stays.
+    description: A second run changes nothing.
     support: full
   platform:
     description: The hosts run Linux.

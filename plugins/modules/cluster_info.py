@@ -30,7 +30,7 @@ options:
     default: 0
 attributes:
   check_mode:
-    description: Does in check mode what it always does.
+    description: Works the same in check mode.
     support: full
   diff_mode:
     description: It changes nothing.

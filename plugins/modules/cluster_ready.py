@@ -112,14 +112,14 @@ options:
 attributes:
   check_mode:
     description:
-      - Looks and waits as always, but writes and flushes nothing; whether the record would change is told.
-      - A host that doesn't answer at all is a warning and not a failure, because it may be one that the real run deploys.
+      - Waits as usual, but writes and flushes nothing. Reports whether the record would change.
+      - A host that doesn't answer at all is a warning and not a failure, because the real run may deploy it.
     support: full
   diff_mode:
     description: Shows the record before and after.
     support: full
   idempotent:
-    description: Each proof writes a row of its own. Nothing else is written that is there already, and only that is reported as changed.
+    description: Each test writes a row. Only a new assignment record is reported as a change.
     support: partial
   platform:
     description: The hosts run Linux.
@@ -257,9 +257,9 @@ def gate_of(params: dict, topology: Topology, dry: bool) -> verify.Gate:
     )
 
 
-def run(module: AnsibleModule, wish: verify.Gate, clock: Callable[[], datetime]) -> dict:
-    params, topology = module.params, wish.topology
-    passed = verify.passed(wish, params["timeout"], params["stable"], params["interval"])
+def run(module: AnsibleModule, gate: verify.Gate, clock: Callable[[], datetime]) -> dict:
+    params, topology = module.params, gate.topology
+    passed = verify.passed(gate, params["timeout"], params["stable"], params["interval"])
     result = {"changed": False, "leader": passed.seen.leader, "proved": False, "record_written": False, "hung": [], "problems": list(passed.notes)}
     result["former_owners"] = list(moved_shards.former_owners(topology, passed.seen))
     elapsed = passed.elapsed
@@ -269,32 +269,32 @@ def run(module: AnsibleModule, wish: verify.Gate, clock: Callable[[], datetime])
         result["proved"] = True
         for note in proof.notes:
             module.warn(note)
-    if wish.scope == verify.CLUSTER:
+    if gate.scope == verify.CLUSTER:
         result["assignment"] = {host: list(shards) for host, shards in shards_by_host(topology, passed.seen).items()}
     if params["record"]:
-        result.update(record(module, wish, passed))
+        result.update(record(module, gate, passed))
     if params["operation"] and not module.check_mode:
         operation = Operation.from_dict(params["operation"])
         OperationLock(topology, params["request_timeout"], clock).release_lock(operation, journal.OK, "", params["before"], params["after"])
     return dict(result, elapsed=round(elapsed, 1))
 
 
-def record(module: AnsibleModule, wish: verify.Gate, passed: verify.Passed) -> dict:
+def record(module: AnsibleModule, gate: verify.Gate, passed: verify.Passed) -> dict:
     restarted = set(module.params["restarted"])
-    gave_away = set(moved_shards.gave_away(wish.topology, passed.seen)) - restarted
-    # Whose restart is noted isn't in there any more. In check mode none was restarted.
-    gave_back = set(moved_shards.gave_back(wish.topology, passed.seen)) - (restarted if module.check_mode else set())
+    gave_away = set(moved_shards.gave_away(gate.topology, passed.seen)) - restarted
+    # A restart removes the node from this list, but check mode restarts nothing.
+    gave_back = set(moved_shards.gave_back(gate.topology, passed.seen)) - (restarted if module.check_mode else set())
     if gave_away | gave_back:
         module.warn(moved_shards.REMEDY % ", ".join(sorted(gave_away | gave_back)))
     if gave_away:
         return {}
     cluster = passed.seen.cluster
-    wanted, found = verify.assignment_of(wish.topology, passed.seen), cluster.record if cluster else None
+    wanted, found = verify.assignment_of(gate.topology, passed.seen), cluster.record if cluster else None
     if wanted == found:
         return {}
     if not module.check_mode:
-        verify.write_record(wish.topology, passed.seen, wanted, wish.request_timeout)
-    key = assignment.key(wish.topology.cluster)
+        verify.write_record(gate.topology, passed.seen, wanted, gate.request_timeout)
+    key = assignment.key(gate.topology.cluster)
     before, after = ("" if a is None else a.to_json(indent=1) + "\n" for a in (found, wanted if cluster else None))
     return {
         "changed": True,
@@ -327,12 +327,12 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        wish = gate_of(module.params, options.topology_of(module.params), module.check_mode)
+        gate = gate_of(module.params, options.topology_of(module.params), module.check_mode)
         clock = journal.clock(module.params["now"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     try:
-        result = run(module, wish, clock)
+        result = run(module, gate, clock)
     except verify.Failed as error:
         module.fail_json(**result_of(error))
     except Lost as error:

@@ -52,7 +52,7 @@ attributes:
     description: Works the same in check mode.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
     description: It changes nothing.

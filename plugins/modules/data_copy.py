@@ -59,10 +59,10 @@ options:
     default: false
 attributes:
   check_mode:
-    description: Refuses what it would refuse, while HoraeDB may run, and says what it would do. An archive that is to be restored is verified.
+    description: Runs the checks, also while HoraeDB is running, and verifies the archive of a restore.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
     description: Each execution saves, or restores, again.
@@ -167,7 +167,7 @@ def main() -> None:
     except Failure as error:
         module.fail_json(**result_of(error))
     except OSError as error:
-        # A write that finds no room names no file.
+        # The error of a write without free space contains no file name.
         module.fail_json(msg="%s: %s" % (error.filename or archive, error.strerror))
     module.exit_json(changed=True, archive=archive, size=0, replaced=replaced, held=[])
 

@@ -51,13 +51,13 @@ options:
     required: true
 attributes:
   check_mode:
-    description: Refuses what it would refuse, and says whether anything is to be done. It may run while the daemon does.
+    description: Runs the checks, also while the daemon is running, and reports whether there is data to move.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
-    description: What lies where it should is left alone.
+    description: A completed copy isn't repeated.
     support: full
   platform:
     description: The hosts run Linux.

@@ -38,13 +38,13 @@ options:
     default: 90
 attributes:
   check_mode:
-    description: Refuses what would be refused, and changes nothing.
+    description: Runs the checks and changes nothing.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
-    description: A learner stays one, and a member that votes goes on to.
+    description: A learner or a voting member isn't added again.
     support: full
   platform:
     description: The hosts run Linux.

@@ -44,10 +44,10 @@ options:
     type: float
 attributes:
   check_mode:
-    description: Lists them, whatever O(state) says.
+    description: Only lists the tables, with every O(state).
     support: full
   diff_mode:
-    description: RV(tables) says which they are.
+    description: RV(tables) lists the tables.
     support: none
   idempotent:
     description: There is nothing left to forget the second time.

@@ -57,7 +57,7 @@ attributes:
     description: Only O(state=listed) does anything.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
     description: Each execution restores again.

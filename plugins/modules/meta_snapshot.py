@@ -34,10 +34,10 @@ options:
     default: 10
 attributes:
   check_mode:
-    description: Says that a snapshot would be taken, and takes none.
+    description: Reports a change without saving a snapshot.
     support: full
   diff_mode:
-    description: There is nothing to show a difference of.
+    description: Shows no diff.
     support: none
   idempotent:
     description: Each execution saves another snapshot.

@@ -43,7 +43,7 @@ options:
     version_added: 0.6.0
 attributes:
   check_mode:
-    description: Looks, and writes nothing.
+    description: Reads the record and writes nothing.
     support: full
   diff_mode:
     description: Shows the note before and after.

@@ -74,7 +74,7 @@ options:
     default: []
 attributes:
   check_mode:
-    description: Nothing is taken and nothing written, and nothing is reported as changed. An operation that would be refused is a warning.
+    description: Acquires no lock and reports no change. Warns if another operation has the lock.
     support: full
   diff_mode:
     description: It changes nothing.

@@ -61,13 +61,13 @@ options:
     default: 300.0
 attributes:
   check_mode:
-    description: Says what would be done, and fails where it would be refused. That data nodes have to be restarted first is no failure then.
+    description: Shows the plan, and fails if the repair is impossible. Data nodes that need a restart first cause no failure.
     support: full
   diff_mode:
     description: Shows HoraeMeta's view before and after.
     support: full
   idempotent:
-    description: Where nothing is lost nothing is done.
+    description: Changes nothing if no shard is forgotten.
     support: full
   platform:
     description: The hosts run Linux.

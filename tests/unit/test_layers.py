@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import pathlib
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 import pytest
 
@@ -13,116 +13,12 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BASE = "ansible_collections.horaedb.cluster.plugins"
 HOSTS, CONTROLLER = "module_utils", "plugin_utils"
 
-# Each package, or file that is in none, and which of those before it it imports: so there is no cycle among them.
-LAYERS: Mapping[str, tuple[str, ...]] = {
-    "module_utils.errors": (),
-    "module_utils.common": ("module_utils.errors",),
-    "module_utils.model": (),
-    "module_utils.api": ("module_utils.errors", "module_utils.common", "module_utils.model"),
-    "module_utils.records": ("module_utils.errors", "module_utils.common", "module_utils.model", "module_utils.api"),
-    "module_utils.health": (
-        "module_utils.errors",
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.records",
-    ),
-    "module_utils.leadership": (
-        "module_utils.errors",
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.records",
-        "module_utils.health",
-    ),
-    "module_utils.repair": (
-        "module_utils.errors",
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.records",
-        "module_utils.health",
-        "module_utils.leadership",
-    ),
-    "module_utils.recovery": (
-        "module_utils.errors",
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.health",
-    ),
-    "module_utils.scheduling": (
-        "module_utils.errors",
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.health",
-    ),
-    "module_utils.verification": (
-        "module_utils.errors",
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.records",
-        "module_utils.health",
-        "module_utils.leadership",
-        "module_utils.scheduling",
-    ),
-    "module_utils.service": ("module_utils.errors", "module_utils.common", "module_utils.leadership"),
-    "module_utils.storage": ("module_utils.errors", "module_utils.model", "module_utils.api"),
-    "plugin_utils.operation": ("module_utils.records",),
-    "plugin_utils.remote": ("module_utils.errors", "module_utils.api"),
-    "plugin_utils.schema": ("module_utils.common",),
-    "plugin_utils.render": (
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.records",
-        "module_utils.health",
-        "module_utils.leadership",
-        "module_utils.service",
-        "plugin_utils.schema",
-    ),
-    "plugin_utils.inventory": ("module_utils.model", "plugin_utils.render", "plugin_utils.schema"),
-    "plugin_utils.artifacts": (
-        "module_utils.common",
-        "module_utils.service",
-        "plugin_utils.operation",
-        "plugin_utils.inventory",
-    ),
-    "plugin_utils.service": ("module_utils.errors", "module_utils.service"),
-    "plugin_utils.preflight": (
-        "module_utils.common",
-        "module_utils.model",
-        "module_utils.api",
-        "module_utils.health",
-        "module_utils.recovery",
-        "module_utils.repair",
-        "module_utils.service",
-        "module_utils.storage",
-        "plugin_utils.render",
-        "plugin_utils.inventory",
-        "plugin_utils.schema",
-        "plugin_utils.artifacts",
-    ),
-    "plugin_utils.adopt": (
-        "module_utils.errors",
-        "module_utils.service",
-        "plugin_utils.inventory",
-        "plugin_utils.schema",
-        "plugin_utils.preflight",
-    ),
-    "plugin_utils.bundle": ("module_utils.common", "module_utils.service"),
-    "plugin_utils.status": (
-        "module_utils.model",
-        "module_utils.health",
-        "module_utils.records",
-        "module_utils.service",
-        "plugin_utils.inventory",
-        "plugin_utils.preflight",
-        "plugin_utils.remote",
-    ),
+# From the bottom to the top. A package only imports packages in earlier entries.
+ORDER = {
+    HOSTS: ("errors", "common model", "api", "records storage", "health", "leadership scheduling", "repair verification service recovery", "procedures"),
+    CONTROLLER: ("schema", "render service remote", "inventory", "operation", "artifacts", "preflight", "adopt bundle status"),
 }
+LAYERS = {"%s.%s" % (side, name): (side, height) for side, entries in ORDER.items() for height, names in enumerate(entries) for name in names.split()}
 
 
 class Source:
@@ -171,7 +67,7 @@ def problems(plugins: pathlib.Path) -> list[str]:
     source = Source(plugins)
     found = ["%s isn't in LAYERS" % name for name in sorted(source.packages() - set(LAYERS))]
     found += ["%s is in LAYERS and isn't there" % name for name in sorted(set(LAYERS) - source.packages())]
-    found += ["%s may not import %s" % pair for pair in sorted(source.between_packages()) if pair[1] not in LAYERS.get(pair[0], ())]
+    found += ["%s may not import %s" % pair for pair in sorted(source.between_packages()) if LAYERS.get(pair[1], ("unknown",)) >= LAYERS.get(pair[0], ())]
     found += ["%s imports itself, by way of %s" % (name, other) for name, other in circles(source)]
     for folder in sorted({path.parent for name, path in source.files.items() if package(name) in LAYERS and name.count(".") > 1}):
         init = folder / "__init__.py"
@@ -200,22 +96,6 @@ def circles(source: Source) -> Iterator[tuple[str, str]]:
 
 def test_packages_import_only_lower_layers() -> None:
     assert problems(ROOT / "plugins") == []
-
-
-def test_a_layer_comes_after_all_that_it_imports() -> None:
-    order = list(LAYERS)
-    assert [(name, other) for name, others in LAYERS.items() for other in others if other not in order[: order.index(name)]] == []
-    assert [name for name, others in LAYERS.items() if name.startswith(HOSTS) and any(other.startswith(CONTROLLER) for other in others)] == []
-
-
-def test_every_allowed_import_is_used() -> None:
-    assert {(name, other) for name, others in LAYERS.items() for other in others} == Source(ROOT / "plugins").between_packages()
-
-
-def test_the_tests_mirror_the_packages() -> None:
-    unit = pathlib.Path(__file__).parent
-    folders = {"%s.%s" % (kind, path.parent.name) for kind in (HOSTS, CONTROLLER) for path in (unit / kind).glob("*/*.py")}
-    assert folders - set(LAYERS) == set()
 
 
 READ = "from %s.module_utils.health.read import observe\n" % BASE

@@ -30,7 +30,7 @@ def topology_of(params: Mapping[str, Any]) -> Topology:
         topology = Topology.from_dict(params["topology"])
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise ValueError(
-            "option topology isn't what horaedb.cluster.topology_check returns as `topology` (%s: %s): register its result and hand that on"
+            "option topology isn't what horaedb.cluster.topology_check returns as `topology` (%s: %s): pass on its registered result"
             % (type(error).__name__, error)
         ) from None
     return topology

@@ -29,7 +29,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment
 # Seconds. A new data node got its shards 5 s after its start, at the next tick of HoraeMeta's scheduler. It gets none if there are fewer shards than nodes.
 JOINS = 8.0
 REMEDY = (
-    "%s gave shards to other data nodes and went on to run. Run site.yml, which restarts it, before another data node comes or goes: "
+    "%s gave shards to other data nodes while running. Run horaedb.cluster.site to restart it before a data node joins or leaves: "
     "HoraeDB may lose rows of a shard that comes back to the same process"
 )
 

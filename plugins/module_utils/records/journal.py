@@ -239,14 +239,14 @@ def now() -> datetime:
     return datetime.now(timezone.utc)
 
 
-def clock(asked: Optional[str]) -> Callable[[], datetime]:
-    """Return a clock that continues from the controller's time `asked`, or this host's clock without it. Raises ValueError."""
-    if not asked:
+def clock(controller_time: Optional[str]) -> Callable[[], datetime]:
+    """Return a clock that continues from the controller's time `controller_time`, or this host's clock without it. Raises ValueError."""
+    if not controller_time:
         return now
     try:
-        start = time_of(asked)
+        start = time_of(controller_time)
     except ValueError:
-        raise ValueError("option now must be a time like 2026-11-24T10:00:00Z, not %s" % asked) from None
+        raise ValueError("option now must be a time like 2026-11-24T10:00:00Z, not %s" % controller_time) from None
     began = time.monotonic()
     return lambda: start + timedelta(seconds=time.monotonic() - began)
 

@@ -4,13 +4,15 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """The operation lock: only one playbook at a time may change a cluster, even from several controllers.
 
-acquire_lock    called before a playbook changes anything. The lock is a key with a lease in the cluster's etcd. Before the first deployment it
-                is a file on a host, which later runs check as well.
-renew_lock      called before each change of a host; restarts the lease.
-release_lock    called at the end, also after a failure.
-expiry          the lock of a dead controller expires TTL seconds after its last step.
-takeover        acquire_lock takes over the locks of the given operations: those that the operator names with horaedb_cluster_break_lock,
-                and those of dead processes on this controller (plugins/action/operation.py).
+The lock is a key with a lease in the cluster's etcd. Before the first deployment it is a file on a host, which later runs check as well.
+
+acquire_lock    Preflight calls it before any change (roles/operation/tasks/acquire_lock.yml, plugins/modules/operation.py).
+renew_lock      Each procedure calls it before it changes its host (procedures/context.py). This restarts the lease.
+release_lock    The final test calls it (plugins/modules/cluster_ready.py). After a failure, the rescue section of every step does
+                (roles/operation/tasks/fail.yml). A refusal by preflight calls release_unused_lock (plugins/action/topology_check.py).
+expiry          The lock of a dead controller expires TTL seconds after its last step.
+takeover        acquire_lock takes over the lock in horaedb_cluster_break_lock, and locks of dead processes on this controller
+                (plugins/action/operation.py).
 
 The journal has an entry for each operation, from acquiring to releasing (journal.py).
 """
@@ -234,7 +236,7 @@ class FileLock:
         self._clock = clock
 
     def take(self, operation: Operation, ttl: int, take_over: Sequence[str] = ()) -> Operation:
-        """Takes it or keeps it; raises Held. Returns what holds it: with the time at which it was taken first."""
+        """Acquire or renew the lock. Return its holder with the original start time. Raises Held."""
         with self._opened(os.O_RDWR | os.O_CREAT) as descriptor:
             found = _read(descriptor)
             self._refuse(found, operation, take_over)

@@ -127,7 +127,7 @@ def stage(data_dir: str, source: str, nodes: Sequence[str], member: RestoredMemb
     if unknown and static:
         raise UnfitSource(
             "%s doesn't contain %s, so the shards there would be lost. It was saved before that data node got this address or gRPC port. "
-            "Choose a newer source, such as the snapshot that move.yml saved afterwards" % (source, ", ".join(unknown))
+            "Choose a newer source, such as the snapshot that horaedb.cluster.move saved afterwards" % (source, ", ".join(unknown))
         )
     staged = os.path.join(data_dir, STAGED)
     shutil.rmtree(staged, ignore_errors=True)

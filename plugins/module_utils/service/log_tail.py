@@ -65,16 +65,16 @@ def excerpt(text: str, lines: int, mask: Callable[[str], str] = str) -> str:
         return "\n".join(_shortened(mask(line)) for line in _distinct_lines(text)[-lines:])
     counts: Dict[str, int] = {}
     for index, record in enumerate(records):
-        said = _said(record)
-        if said and _NUMBERS.sub("#", said) not in counts:
-            counts[_NUMBERS.sub("#", said)] = index
+        message = _message_of(record)
+        if message and _NUMBERS.sub("#", message) not in counts:
+            counts[_NUMBERS.sub("#", message)] = index
     places = sorted(counts.values())
     chosen = [index for index in places if records[index].level >= _ERROR] or [index for index in places if records[index].level]
     chosen = sorted(chosen, key=lambda index: -records[index].level)[:lines]
     room = min(lines - len(chosen), _CONTEXT if chosen else lines)
     others = [index for index in places if index not in chosen and records[index].level < _ERROR]
     chosen += others[-room:] if room > 0 else []
-    return "\n".join(_shortened(mask(_said(records[index]))) for index in sorted(chosen))
+    return "\n".join(_shortened(mask(_message_of(records[index]))) for index in sorted(chosen))
 
 
 def _records(text: str) -> List[_Record]:
@@ -100,7 +100,7 @@ def _started(line: str) -> Optional[_Record]:
     return _Record(_OTHER, [line], True) if _BARE_CONFIG.match(line) else None
 
 
-def _said(record: _Record) -> str:
+def _message_of(record: _Record) -> str:
     """Return the record as one line without frames; empty for a configuration or a successful heartbeat."""
     first = record.lines[0]
     if record.level == _OTHER and (_CONFIG.search(first) or "heartbeat" in first.lower()):

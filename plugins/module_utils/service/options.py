@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The options of the module `daemon`, which documents them. The action plugin uses them too."""
+"""The options of the module `daemon`, documented in doc_fragments/daemon.py. The action plugin uses them too."""
 
 from __future__ import annotations
 

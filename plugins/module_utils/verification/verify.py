@@ -91,12 +91,12 @@ class Gate:
 class _Lost:
     """Measure how long shards have been missing on the data nodes that are restarted later."""
 
-    def __init__(self, wish: Gate) -> None:
-        self._topology = wish.topology
-        self._nodes = [node for node in wish.topology.nodes if node.host in wish.later]
+    def __init__(self, gate: Gate) -> None:
+        self._topology = gate.topology
+        self._nodes = [node for node in gate.topology.nodes if node.host in gate.later]
         self._since: Dict[int, float] = {}
 
-    def for_good(self, seen: Observation, elapsed: float) -> List[int]:
+    def permanently(self, seen: Observation, elapsed: float) -> List[int]:
         """Return the shards that only return with a restart. Must be called for every check."""
         missing = {shard: node for node in self._nodes for shard in checks.lost_shards(self._topology, seen, node.host)}
         self._since = {shard: self._since.get(shard, elapsed) for shard in missing}
@@ -112,33 +112,33 @@ class Passed:
     elapsed: float
 
 
-def passed(wish: Gate, timeout: float, stable: int, interval: float) -> Passed:
+def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
     """Wait until there is no problem `stable` times in a row. Raises Failed with all remaining problems."""
     seen = Observation((), ())
-    found: List[Problem] = []
+    problems: List[Problem] = []
     hopeless_since: Optional[float] = None
     hung_since: Optional[float] = None
-    cure = Cure(wish.topology, wish.request_timeout)
-    lost = _Lost(wish)
+    cure = Cure(gate.topology, gate.request_timeout)
+    lost = _Lost(gate)
 
     def hopeless() -> bool:
-        return bool(found) and all(problem.kind == checks.FORGOTTEN for problem in found)
+        return bool(problems) and all(problem.kind == checks.FORGOTTEN for problem in problems)
 
     def failed(elapsed: float, missing: str) -> Failed:
-        what = {MEMBERS: "the members aren't", NODES: "the data nodes aren't"}.get(wish.scope, "cluster %s isn't" % wish.topology.cluster)
-        return Failed("%s ready after waiting %.0f s" % (what, elapsed), [str(problem) for problem in found] or [missing], hopeless(), seen.hung)
+        what = {MEMBERS: "the members aren't", NODES: "the data nodes aren't"}.get(gate.scope, "cluster %s isn't" % gate.topology.cluster)
+        return Failed("%s ready after waiting %.0f s" % (what, elapsed), [str(problem) for problem in problems] or [missing], hopeless(), seen.hung)
 
     def poll(elapsed: float) -> Optional[str]:
-        nonlocal seen, found, hopeless_since, hung_since
-        seen, found = wish.look(cure, lambda now: lost.for_good(now, elapsed))
-        if wish.settled and not wish.dry and elapsed < moved_shards.JOINS:
-            found += [Problem(checks.SHARD, "data node %s has come, and has no shard yet" % host) for host in moved_shards.joining(wish.topology, seen)]
-        met = None if wish.dry else cure.act(seen)
+        nonlocal seen, problems, hopeless_since, hung_since
+        seen, problems = gate.look(cure, lambda now: lost.permanently(now, elapsed))
+        if gate.settled and not gate.dry and elapsed < moved_shards.JOINS:
+            problems += [Problem(checks.SHARD, "data node %s has come, and has no shard yet" % host) for host in moved_shards.joining(gate.topology, seen)]
+        cure_step = None if gate.dry else cure.act(seen)
         hung_since = (elapsed if hung_since is None else hung_since) if seen.hung else None
-        if hung_since is not None and met is None and not wish.dry and elapsed - hung_since >= keepers(wish.topology, seen.hung):
+        if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keepers(gate.topology, seen.hung):
             raise failed(elapsed, "")
         # Check mode starts and removes no daemons.
-        blocking = [problem for problem in found if not (wish.dry and problem.kind in (checks.SILENT, checks.STRANGER))]
+        blocking = [problem for problem in problems if not (gate.dry and problem.kind in (checks.SILENT, checks.STRANGER))]
         if not blocking:
             return None
         if any(problem.kind != checks.FORGOTTEN for problem in blocking):
@@ -152,7 +152,7 @@ def passed(wish: Gate, timeout: float, stable: int, interval: float) -> Passed:
     waited = wait(poll, timeout, interval, stable)
     if waited.missing is not None:
         raise failed(waited.elapsed, waited.missing)
-    return Passed(seen, tuple(str(problem) for problem in found), waited.elapsed)
+    return Passed(seen, tuple(str(problem) for problem in problems), waited.elapsed)
 
 
 @dataclass(frozen=True)

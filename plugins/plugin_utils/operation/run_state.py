@@ -112,7 +112,7 @@ class RunState:
 
     def pending_changes(self) -> list[str]:
         """The changes that a restart would apply on this host, from the roles' results in check mode."""
-        changes = []
+        changes: list[str] = []
         for daemon in ("HoraeMeta", "HoraeDB"):
             result = self.value(daemon.lower() + "_result", {})
             is_new = result.get("generation") != result.get("current")

@@ -147,7 +147,7 @@ def host_files(name: str, user: str, data_dirs: Sequence[str], log_dir: str) -> 
         # Ubuntu runs needrestart after each package update, so several hosts would restart their daemons at once.
         {
             "path": "/etc/needrestart/conf.d/%s.conf" % name,
-            "content": "# Restart the cluster with restart.yml, one host at a time.\n$nrconf{override_rc}{qr(^%s[-.])} = 0;\n" % name,
+            "content": "# Restart the cluster with horaedb.cluster.restart, one host at a time.\n$nrconf{override_rc}{qr(^%s[-.])} = 0;\n" % name,
             "mode": "0644",
             "apply": "none",
         },

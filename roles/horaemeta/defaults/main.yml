@@ -1,5 +1,5 @@
 ---
-# Plain values only: the model reads them too, in plays where the role is not (plugins/plugin_utils/inventory/variables.py).
+# No expressions: preflight reads this file directly (plugins/plugin_utils/inventory/variables.py).
 # null means: derived from the inventory.
 
 # Digest of the program in horaemeta_binary, which must be set: a file on the controller, an http(s) URL (which requires this digest), an image, or a

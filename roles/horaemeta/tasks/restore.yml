@@ -8,7 +8,12 @@
     host: "{{ inventory_hostname }}"
     snapshot_dir: "{{ horaemeta_snapshot_dir | normpath }}"
     etcdctl: "{{ horaemeta_etcdctl | default('etcdctl') }}"
-  register: __horaemeta_sources
+  register: __horaemeta_source
+
+- name: Choose the source
+  ansible.builtin.set_fact:
+    __horaemeta_source: "{{ ansible_play_hosts_all | horaedb.cluster.metadata_source(hostvars, '__horaemeta_source', horaemeta_restore_from | default(none)) }}"
+  run_once: true
 
 - name: Require a source for the restore
   ansible.builtin.fail:

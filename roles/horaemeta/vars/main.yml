@@ -3,8 +3,6 @@
 __horaemeta_state: started
 # Settings for the first start of a member that joins others (join_member.yml).
 __horaemeta_joining: {}
-__horaemeta_source: >-
-  {{ ansible_play_hosts_all | horaedb.cluster.metadata_source(hostvars, '__horaemeta_sources', horaemeta_restore_from | default(none)) }}
 __horaemeta_snapshot_files:
   - "{{ horaemeta_install_dir | normpath }}/take_snapshot.sh"
   - /etc/systemd/system/horaemeta-snapshot.service

@@ -7,13 +7,13 @@
 
 - name: Check this host
   horaedb.cluster.host_check:
-  register: __maintenance_host
+  register: preflight_host # noqa var-naming[no-role-prefix] (the same result as in preflight)
 
 # A data node whose port was changed is queried at its current port.
 - name: Validate the inventory
   horaedb.cluster.topology_check:
     live: false
-    states: "{{ {inventory_hostname: __maintenance_host.state} }}"
+    states: "{{ {inventory_hostname: preflight_host.state} }}"
   register: __maintenance_checked
 
 # plugins/module_utils/procedures/lost_disk.py
@@ -23,4 +23,4 @@
     topology: "{{ __maintenance_checked.topology_json }}"
     options: >-
       {{ dict(archive=horaedb_data_restore_from | default('')) if maintenance_data == 'restore'
-         else dict(host_state=__maintenance_host.state, confirmation=horaedb_lost_disk | default('')) }}
+         else dict(host_state=preflight_host.state, confirmation=horaedb_lost_disk | default('')) }}

@@ -1,5 +1,5 @@
 ---
-# Plain values only: the model reads them too, in plays where the role is not (plugins/plugin_utils/inventory/variables.py).
+# No expressions: preflight reads this file directly (plugins/plugin_utils/inventory/variables.py).
 meta_proxy_port: 12379
 meta_proxy_package: haproxy
 meta_proxy_executable: /usr/sbin/haproxy
