@@ -162,7 +162,7 @@ def test_the_drawing_has_every_package_above_those_that_it_imports() -> None:
     assert set(lines) == set(LAYERS)
     rows = {name: ("| `plugins/%s` |" % name.replace(".", "/"), "| `plugins/%s.py` |" % name.replace(".", "/")) for name in LAYERS}
     assert [name for name, row in rows.items() if not any(words in text for words in row)] == []
-    assert [(name, other) for name, others in LAYERS.items() for other in others if lines[other] <= lines[name]] == []
+    assert sorted(LAYERS, key=LAYERS.get) == sorted(LAYERS, key=lambda name: -lines[name])
 
 
 @pytest.mark.parametrize(
@@ -170,7 +170,7 @@ def test_the_drawing_has_every_package_above_those_that_it_imports() -> None:
     [
         ("see `plugins/modules/daemon.py`", []),
         ("see `plugins/modules/gone.py`", ["plugins/modules/gone.py"]),
-        ("its `daemon.yml`, and `gone.yml`", ["gone.yml"]),
+        ("its `converge.yml`, and `gone.yml`", ["gone.yml"]),
         ("see `tests/unit/test_<name>.py` and `molecule/*/molecule.yml`", []),
         ("see `tests/unit/gone_<name>.py`", ["tests/unit/gone_<name>.py"]),
         ("run\n\n    python3 -m lab tool pytest tests/unit/gone.py    # a comment", ["tests/unit/gone.py"]),

@@ -156,7 +156,7 @@ def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster
         operator.refused("replace_member", "--limit", "!meta3", expect=("meta3 is down", "remove_member"), **wider)
         with load.phase("`replace_member.yml`, another host in the place of a dead one"):
             with port_in_use(machines.on("spare"), 2380):
-                operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, expect=("port 2380 is held by",), **there)
+                operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, expect=("connection.port", "port 2380"), **there)
             operator.done("replace_member", extra={"horaemeta_replace": "meta3"}, **there)
         assert moved.assert_whole() == view
         assert operator.done("site", **there).changed == 0

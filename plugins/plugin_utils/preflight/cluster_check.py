@@ -74,7 +74,7 @@ def judge(topology: Topology, observed: Observation, states: Mapping[str, HostSt
         storage = storage_rules.StorageFacts(topology, observed, states, args["storage"], this_run.taken)
         findings += storage_rules.reported(storage) + model_rules.findings(registry.STORAGE, storage)
         returned["claim"] = storage_rules.claim(storage)
-    findings += connection_rules.problems(args["connections"])
+    findings += connection_rules.problems(args["connections"], live_rules.down(topology, observed))
     returned["new_hosts"] = host_state.new_hosts(topology, states)
     returned["start_over"] = {}
     if args["start_over"] and live_rules.never_succeeded(topology, observed, states):

@@ -95,5 +95,8 @@ def taken_port(tested: Tested) -> Faults:
             )
 
 
-def problems(tested: Tested) -> list[Finding]:
+def problems(tested: Tested, down: Sequence[str] = ()) -> list[Finding]:
+    """down: hosts whose daemons don't answer. The operator may exclude them with --limit, so they needn't be reachable."""
+    excluded = set(down) - set(tested)
+    tested = {host: {**result, "unreached": [failed for failed in result["unreached"] if failed["host"] not in excluded]} for host, result in tested.items()}
     return [finding for judge in (wrong_address, blocked, taken_port) for finding in judge(tested)]

@@ -195,3 +195,10 @@ def test_hosts_with_the_same_blocked_ports_are_one_finding() -> None:
     tested = {"db1": result(*((one, connection_probe.NO_ANSWER) for one in (HTTP, *others)))}
     [finding] = connection_rules.problems(tested)
     assert finding.hosts == ("db2", "db3", "db4")
+
+
+@pytest.mark.parametrize(("down", "in_run", "refused"), [(["meta3"], [], False), (["meta3"], ["meta3"], True), ([], [], True)])
+def test_a_dead_host_can_be_excluded(down, in_run, refused):
+    failed = {"host": "meta3", "address": "192.0.2.13", "port": 2379, "variable": "horaemeta_address", "why": "no answer"}
+    tested = {"meta1": {"unreached": [failed]}, **{host: {"unreached": []} for host in in_run}}
+    assert bool(connection_rules.problems(tested, down)) is refused
