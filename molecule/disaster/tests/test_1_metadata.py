@@ -130,7 +130,7 @@ def test_tables_that_came_and_went_since_the_snapshot(operator: Operator, cluste
     Rows(cluster, "lost").write()
     wipe(machines, cluster.members)
     restored = operator.done("restore", **restore_from("newest"))
-    assert re.search(r"Removed from HoraeMeta, [^:]*: gone\b", " ".join(restored.output.split()))
+    assert sorted(re.findall(r"Removed from HoraeMeta, [^:]*: (\w+)", restored.output)) == sorted(table for [table] in gone.values())
     new = Rows(cluster, "new")
     new.write(rows=2)
     crashed = time.monotonic()

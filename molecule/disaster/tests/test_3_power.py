@@ -19,7 +19,7 @@ def test_everything_is_stopped_and_comes_back(operator: Operator, cluster: Clust
         for _again in range(2):
             operator.done("stop")
             assert running(machines, cluster) == []
-        operator.refused("move", hosts={"meta2": {"horaemeta_peer_port": 22380}}, expect=("meta1, meta2, meta3", "quorum", "start.yml", "No host has been touched"))
+        operator.refused("move", hosts={"meta2": {"horaemeta_peer_port": 22380}}, expect=("meta1, meta2, meta3", "quorum", "horaedb.cluster.start", "No host has been touched"))
         operator.killed("start", at={"with its members alone": ["PLAY [Install and configure the data nodes"]})
         operator.done("start")
         assert cluster.assert_whole() == view

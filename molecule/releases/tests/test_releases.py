@@ -24,7 +24,8 @@ INPUTS = {
     "0.4.0": ({"horae_registry_username": "tester", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
     "0.5.0": ({"horaedb_cluster_registry_username": "tester"}, {"horaedb_cluster_unchecked_downloads": True}),
 }
-PLAYBOOKS = ("playbooks/restart.yml", "site.yml", "playbooks/backup.yml")
+# The units of 0.4.0 differ from today's, so its clusters need site.yml first.
+PLAYBOOKS = {"0.4.0": ("site.yml", "playbooks/restart.yml", "playbooks/backup.yml"), "0.5.0": ("playbooks/restart.yml", "playbooks/backup.yml", "site.yml")}
 
 
 def test_clusters_of_earlier_releases_are_operated_as_they_are(inventory: Path, tmp_path: Path) -> None:
@@ -52,7 +53,7 @@ def operate(version: str, inventory: Path, folder: Path) -> None:
 
     # status.yml waits 2 s for each answer, which may be too short on a busy machine.
     until(lambda: failure("playbooks/status.yml"), 60)
-    for name in PLAYBOOKS:
+    for name in PLAYBOOKS[version]:
         failed = failure(name)
         assert failed is None, failed
         rows.assert_kept()

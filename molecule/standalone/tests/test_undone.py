@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import Any
 
 from tests.support import fingerprint, playbook
-from tests.support.services import port_in_use
 
 # Files that change whenever a user is created or deleted. The users themselves are compared one by one.
 ACCOUNTS = re.compile(r"/etc/(passwd|shadow|group|gshadow|subuid|subgid|\.pwd\.lock)")
@@ -33,9 +32,8 @@ def test_a_cluster_is_removed_without_a_trace(apart: Path, hosts: dict[str, Any]
 
 def test_a_first_deployment_that_fails_on_a_data_node_leaves_no_lock(apart: Path, hosts: dict[str, Any]) -> None:
     """Breaks when the lock of a failed first deployment is removed from the wrong host and stays on the host that holds it."""
-    with port_in_use(hosts["data"], 5440) as pid:
-        run = playbook.run("site.yml", apart)
-    assert run.rc != 0 and "pid %d" % pid in run.output, run.output
+    run = playbook.run("site.yml", apart, variables={"horaedb_service_options": {"ExecStartPre": "/bin/false"}, "horaedb_ready_timeout": 15})
+    assert run.rc != 0 and run.recap["data"]["failed"] == 1, run.output
     assert hosts["meta"].service("horaemeta").is_running
     # The folder is deleted with the last lock in it.
     assert not hosts["meta"].file("/run/horaedb.cluster").exists
