@@ -11,10 +11,13 @@ from functools import partial
 from typing import Any
 
 from ansible import constants
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.horaedb.cluster.plugins.action.operation import continue_operation
 from ansible_collections.horaedb.cluster.plugins.action.show import FOR_PEOPLE
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables, defaults
@@ -25,6 +28,10 @@ ROLES = ("horaemeta", "horaedb", "meta_proxy")
 LIMITS = ("ready_timeout", "stop_timeout", "keep_generations")
 # The fields of a daemon's result that are still true after a procedure that didn't start it.
 DAEMON_STATE = ("generation", "stale", "before", "after")
+DOWNGRADE = "horaedb_cluster_allow_downgrade"
+# These procedures only work on files, so a play may run them without preflight.
+WITHOUT_CLUSTER = ("remove_data", "copy_the_rest")
+NO_CLUSTER = Topology("", "static", 0, 0, "", "", 0, (), ())
 
 
 class ActionModule(ActionBase):
@@ -37,7 +44,7 @@ class ActionModule(ActionBase):
         state = RunState(variables, self._templar.template)
         options = {"host": variables["inventory_hostname"], **self._task.args}
         options.update(
-            topology=options.get("topology") or state.topology(),
+            topology=options.get("topology") or (NO_CLUSTER.to_dict() if options["name"] in WITHOUT_CLUSTER else state.topology()),
             operation=plain(state.preflight.get("operation")),
             now=state.now(),
             context=self._context(state, options["host"], variables),
@@ -48,7 +55,7 @@ class ActionModule(ActionBase):
             Display().display("\n".join(result["messages"]))
         # The roles register this result in place of their daemon's, from which the journal takes the versions.
         daemons = result.pop("daemons", options["context"]["daemons"])
-        if options["name"].endswith("member") or options["name"] == "take_member_out":
+        if "member" in options["name"]:
             return {**daemons["horaemeta"], **result}
         return {**daemons["horaedb"], "meta_proxy": daemons["meta_proxy"], **result}
 
@@ -64,10 +71,13 @@ class ActionModule(ActionBase):
         return {
             "limits": {role: numbers(role, LIMITS) for role in ROLES},
             "daemons": {role: {name: value for name, value in results[role].items() if name in DAEMON_STATE} for role in ROLES},
-            "wait_timeout": None if operation["timeout"] == defaults("operation")["operation_timeout"] else operation["timeout"],
+            "allow_downgrade": boolean(reader.of(host, {DOWNGRADE: False})[DOWNGRADE] or False),
+            "wait_timeout": operation["timeout"],
+            "forced_timeout": operation["timeout"] if "operation_timeout" in load_extra_vars(self._loader) else None,
             "lock_ttl": operation["lock_ttl"],
             "had_quorum": state.preflight.get("lives", True),
             "was_down": host in state.preflight.get("down", ()),
             "away": [*state.preflight.get("away", ()), *state.value("operation_away", ())],
             "play_hosts": state.hosts,
+            "restarted_nodes": state.restarted_nodes(),
         }

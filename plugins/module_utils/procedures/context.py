@@ -52,15 +52,18 @@ class Context:
     # By role: its options ready_timeout, stop_timeout and keep_generations, and its last result of the module `daemon`.
     limits: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
     daemons: Dict[str, Dict[str, Any]] = field(default_factory=dict)
-    # The operator's values of operation_timeout and operation_lock_ttl.
-    wait_timeout: Optional[float] = None
+    allow_downgrade: bool = False
+    # operation_timeout is the default of all waits. Only with -e does it also replace the timeouts that a procedure computes.
+    wait_timeout: float = verify.TIMEOUT
+    forced_timeout: Optional[float] = None
     lock_ttl: int = operation_lock.TTL
     # The state during preflight. away: hosts outside of this run whose members are down.
     had_quorum: bool = True
     was_down: bool = False
     away: Sequence[str] = ()
-    # The hosts of this play, in their order.
+    # The hosts of this play, in their order, and the data nodes that the playbook has selected for a restart.
     play_hosts: Sequence[str] = ()
+    restarted_nodes: Sequence[str] = ()
     # Results of completed steps, kept while the procedure waits for a task on a member's host.
     progress: Dict[str, Any] = field(default_factory=dict)
     changed: bool = False
@@ -124,10 +127,10 @@ class Context:
             operation_lock.OperationLock(self.topology, now=self.clock).renew_lock(self.operation, step, self.lock_ttl + duration)
             self.progress[step] = True
 
-    def wait_until_healthy(self, timeout: float = verify.TIMEOUT, away: Sequence[str] = (), **conditions: Any) -> Observation:
+    def wait_until_healthy(self, timeout: Optional[float] = None, away: Sequence[str] = (), **conditions: Any) -> Observation:
         """Wait until the members agree on a leader and all shards are served. conditions: the fields of verify.Gate."""
         gate = verify.Gate(self.topology, dry=self.check_mode, away=(*self.away, *away), **conditions)
-        passed = verify.passed(gate, self.wait_timeout or timeout, verify.STABLE, verify.INTERVAL)
+        passed = verify.passed(gate, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
         self.warnings += ["%s. Without --check, the run would wait for this" % note for note in passed.notes]
         return passed.seen
 
@@ -180,7 +183,7 @@ class Daemon:
 
     def _options(self, state: str) -> Dict[str, Any]:
         defaults = {name: option.get("default") for name, option in options.argument_spec().items()}
-        limits = {"ready_timeout": self.limits["ready_timeout"], "keep": self.limits["keep_generations"]}
+        limits = {"ready_timeout": self.limits["ready_timeout"], "keep": self.limits["keep_generations"], "downgrade": self._context.allow_downgrade}
         return dict(defaults, name=self.layout.name, root=self.layout.root, state=state, log=self.log, paths=self.paths, **limits, **self._settings)
 
     def _apply(self, state: str, settings: Mapping[str, Any]) -> Dict[str, Any]:

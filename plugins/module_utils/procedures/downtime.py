@@ -90,7 +90,7 @@ def check_cluster(context: Context, disk_lost: bool, with_member: bool) -> None:
     # The shards of this node are missing after the loss of its disk, and after an interrupted change of its name.
     shards_are_missing = context.was_down and (disk_lost or context.node.former_name)
     cluster = observe(topology) if shards_are_missing else wait_for_others(context)
-    former_owners = [host for host in moved_shards.former_owners(topology, cluster) if host not in context.play_hosts]
+    former_owners = [host for host in moved_shards.former_owners(topology, cluster) if host not in (context.host, *context.restarted_nodes)]
     if former_owners and not context.was_down:
         raise ProcedureFailed(
             "%s gave shards to other data nodes and must be restarted before a shard returns, because HoraeDB may lose rows otherwise. "

@@ -5,7 +5,7 @@
 """Restart one data node without losing its shards.
 
 A static cluster permanently forgets the shards of a data node after 10 s without a heartbeat. But a new leader only expires nodes that have sent a
-heartbeat to it. So the leadership moves while the node is down.
+heartbeat to it. So the leadership moves if the node is down for too long.
 """
 
 from __future__ import annotations

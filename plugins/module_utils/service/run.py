@@ -262,7 +262,7 @@ def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, found: Fou
 
     kinds = {step.do for step in steps}
     # A new generation is tested and compared when it is staged.
-    if not options["downgrade"] and not desired.staged and desired.generation in found.generations:
+    if not options["downgrade"] and desired.generation in found.generations:
         known = inspect.manifest(host, desired.directory)
         not_older(desired.name, str(known.get("version", "")), str(_in_use(host, desired, found).get("version", "")))
     # A staged generation may be started when the daemon is already stopped. It is then too late to refuse.

@@ -10,6 +10,7 @@
     name: "{{ horaemeta_result.unfinished.name }}"
     options: "{{ horaemeta_result.unfinished.options }}"
     progress: "{{ horaemeta_result.unfinished.progress }}"
+  timeout: "{{ horaemeta_result.unfinished.options.duration if horaemeta_result.unfinished.name is match('move') else 0 }}"
   register: horaemeta_result
 
 - name: Continue on the members' hosts

@@ -180,3 +180,10 @@ def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[.
     tasks = [{"ansible.builtin.set_fact": known}, choose, included("operation", "order_nodes"), say]
     done = Play(tmp_path)({"horaedb": {"hosts": {node: {} for node in world.nodes}}}, [{"hosts": "all", "tasks": tasks}])
     assert done.code == 0 and "in this order: db3, db1, db2" in done.text, done.text
+
+
+def test_data_can_be_removed_without_preflight(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "data").mkdir()
+    task = included("operation", "remove_data", operation_data_paths=[str(tmp_path / "data")], operation_data_user="no-such-user")
+    done = Play(tmp_path)({"horaedb": {"hosts": {"d1": {}}}}, [{"hosts": "all", "tasks": [task]}], horaedb_cluster_destroy_data=True)
+    assert done.code == 0 and not (tmp_path / "data").exists(), done.text

@@ -50,7 +50,7 @@ def on_db1(monkeypatch, tmp_path):
         first, *others = world.topology.nodes
         topology = replace(world.topology, nodes=(replace(first, directories=directories, **changes), *others))
         limits = dict.fromkeys(ROLES, {"ready_timeout": 1, "stop_timeout": 1, "keep_generations": 3})
-        return Context(topology, "db1", Machine(), limits=limits, wait_timeout=0.1, play_hosts=["db1"])
+        return Context(topology, "db1", Machine(), limits=limits, forced_timeout=0.1, play_hosts=["db1"])
 
     return make
 
@@ -119,7 +119,7 @@ def test_a_boot_starts_no_data_node_without_its_disk(world, on_db1, options, at_
 def test_a_dynamic_cluster_must_be_able_to_take_the_shards(make_world, on_db1, monkeypatch, frozen, owners, kind):
     monkeypatch.setattr(shard_schedule, "at_work", lambda *_arguments: {"frozen": frozen})
     monkeypatch.setattr(moved_shards, "former_owners", lambda *_arguments: owners)
-    context = replace(on_db1(make_world(topology_type="dynamic")), check_mode=True)
+    context = replace(on_db1(make_world(topology_type="dynamic")), check_mode=True, play_hosts=["db1", "db2"])
     assert run(context, "take_data_node_out", {}).get("kind") == kind
     assert bool(context.machine.requests) is (kind is None)
 

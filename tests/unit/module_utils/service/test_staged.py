@@ -27,3 +27,13 @@ def test_staging_starts_nothing_and_a_missing_generation_is_refused(tmp_path):
     assert converge(host, options(state="staged", ready=None))["running"] is None
     with pytest.raises(Refused):
         activate(host, RESTART, "missing")
+
+
+def test_an_older_generation_needs_the_operators_consent(tmp_path):
+    host = FakeHost(tmp_path)
+    older, newer = (converge(host, options(config, state="restarted", ready=None))["generation"] for config in ("a = 1", "a = 2"))
+    for generation, version in ((older, "1.0.0"), (newer, "2.0.0")):
+        (tmp_path / "opt/tiny/generations" / generation / "manifest.json").write_text('{"version": "%s"}' % version)
+    with pytest.raises(Refused):
+        activate(host, RESTART, older)
+    assert activate(host, {**RESTART, "downgrade": True}, older)["restarted"]
