@@ -47,7 +47,7 @@ TYPED = [
     "plugins/plugin_utils/operation",
     *(
         f"plugins/plugin_utils/preflight/{name}.py"
-        for name in ("topology_rules", "placement_rules", "live_rules", "running_rules", "storage_rules", "run_rules", "inputs", "option_values", "host_script", "host_state", "host_rules")
+        for name in ("node_count_rules", "topology_rules", "placement_rules", "live_rules", "running_rules", "storage_rules", "run_rules", "inputs", "option_values", "host_script", "host_state", "host_rules")
     ),
 ]
 # Sessions of antsibull-nox.toml. docs-check needs its own environment, so its command is called directly.

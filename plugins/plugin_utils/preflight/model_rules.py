@@ -11,7 +11,7 @@ from types import ModuleType
 from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding, Rule
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import placement_rules, topology_rules
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import node_count_rules, placement_rules, topology_rules
 
 
 def rules_of(*modules: ModuleType) -> tuple[Rule, ...]:
@@ -29,4 +29,4 @@ def findings(rules: Iterable[Rule], *facts: Any) -> list[Finding]:
     return [finding for judge in rules for finding in judge(*facts)]
 
 
-TOPOLOGY = rules_of(topology_rules, placement_rules)
+TOPOLOGY = rules_of(node_count_rules, topology_rules, placement_rules)

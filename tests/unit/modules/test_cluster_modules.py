@@ -370,7 +370,7 @@ def test_who_had_the_shards_of_one_that_is_back_has_to_be_restarted(run, make_wo
     assert ready(run, world, record=True)["former_owners"] == []
     run(node_downtime, world.topology, state="ended", host="db1")
     ended = ready(run, world, record=True)
-    assert ended["former_owners"] == others and "Run site.yml" in warned[0]
+    assert ended["former_owners"] == others and "horaedb.cluster.site" in warned[0]
 
 
 def test_the_end_of_no_downtime_has_nobody_restarted(run, make_world):
