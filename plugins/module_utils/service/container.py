@@ -136,6 +136,8 @@ def _run(engine: Engine, user: str, group: str) -> str:
     if engine.in_unit:
         # Not --ulimit=host: podman first raises its own limit to 1048576, if it may.
         options += ' --ulimit="nofile=$$(ulimit -Sn):$$(ulimit -Hn)"'
+        # podman's default is higher than the unit's limit, and not every host may raise it.
+        options += ' --ulimit="nproc=$$(prlimit --nproc --raw --noheadings --output=HARD | sed s/unlimited/-1/)"'
     return """/bin/sh -c 'exec "$$0" run %s "$$@"'""" % options
 
 
