@@ -58,9 +58,16 @@ class ActionModule(ActionBase):
                 "moved": {"type": "list", "elements": "str", "default": []},
                 "storage": {"type": "dict", "default": {}},
                 "connections": {"type": "dict", "default": {}},
+                "brief": {"type": "bool", "default": False},
                 "configurations": {"type": "bool", "default": False},
             }
         )
+        result = self._validate(args, variables, result)
+        if args["brief"] and result.get("failed"):
+            return {field: result[field] for field in ("failed", "msg", "warnings") if field in result}
+        return result
+
+    def _validate(self, args: dict[str, Any], variables: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
         read = Variables(self._task, variables, self._loader, collect=True)
         try:
             members, nodes = read.hosts("horaemeta", args["members"]), read.hosts("horaedb", args["nodes"])

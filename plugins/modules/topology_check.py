@@ -116,6 +116,11 @@ options:
     type: dict
     default: {}
     version_added: 0.6.0
+  brief:
+    description: Whether a refusal returns only its message. Ansible prints the whole result of a failed task.
+    type: bool
+    default: false
+    version_added: 0.6.0
   configurations:
     description: Whether to return RV(configurations), for reading and for archives.
     type: bool

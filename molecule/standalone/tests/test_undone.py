@@ -32,7 +32,7 @@ def test_a_cluster_is_removed_without_a_trace(apart: Path, hosts: dict[str, Any]
 
 def test_a_first_deployment_that_fails_on_a_data_node_leaves_no_lock(apart: Path, hosts: dict[str, Any]) -> None:
     """Breaks when the lock of a failed first deployment is removed from the wrong host and stays on the host that holds it."""
-    run = playbook.run("site.yml", apart, variables={"horaedb_service_options": {"ExecStartPre": "/bin/false"}, "horaedb_ready_timeout": 15})
+    run = playbook.run("site.yml", apart, variables={"horaedb_service_options": {"ExecStartPre": "/bin/sh -c 'exit 3'"}, "horaedb_ready_timeout": 15})
     assert run.rc != 0 and run.recap["data"]["failed"] == 1, run.output
     assert hosts["meta"].service("horaemeta").is_running
     # The folder is deleted with the last lock in it.

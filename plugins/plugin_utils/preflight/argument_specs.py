@@ -89,9 +89,9 @@ def value_missing(role: str, name: str, option: Mapping[str, Any], values: Mappi
 
 def judged(role: str, name: str, option: Mapping[str, Any], values: Mapping[str, Any]) -> list[Finding]:
     findings = value_missing(role, name, option, values)
-    # Other rules check a role's choices and explain them.
-    option = {key: value for key, value in option.items() if key != "choices" or not role}
-    # Ansible validates a role's options again when it restarts the first host, and refuses null for options with a default.
+    # Other rules check and explain a role's remaining choices.
+    option = {key: value for key, value in option.items() if key != "choices" or not role or name.endswith("_install_method")}
+    # Ansible validates a role's options again in a user's play, and refuses null for options with a default.
     may_be_null = "default" not in option if role else option["type"] == "dict" or name in LOGIN
     wrong: dict[option_values.Problem, list[str]] = {}
     for host, value in values.items():

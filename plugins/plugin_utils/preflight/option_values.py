@@ -24,8 +24,8 @@ Option = Mapping[str, Any]
 _LONGEST = 60
 _LARGEST = 2**31 - 1
 _BOOLEANS = ("true", "false", "yes", "no", "on", "off", "1", "0")
-# A daemon can't start within 0 seconds or with 0 open files.
-_MAY_BE_ZERO = re.compile(r"_(keep|keep_generations|stop_timeout)$")
+# A daemon can't start within 0 seconds or with 0 open files, and keeping 0 snapshots would delete each new one.
+_MAY_BE_ZERO = re.compile(r"_(keep_generations|stop_timeout)$")
 _NAMES = r"([^\s,]+(,[^\s,]+)*)?"
 # Texts with a syntax of their own, by the end of the variable's name.
 _SYNTAX = (

@@ -25,7 +25,7 @@ States = Mapping[str, HostState]
 
 KEEPER, PROXY = "horaedb-shard-keeper", "horaedb-meta-proxy"
 # The alternative in messages about changes that need more than a restart.
-OR_MOVE = ", or take it along: ansible-playbook -i INVENTORY horaedb.cluster.move."
+OR_MOVE = ", or apply the change: ansible-playbook -i INVENTORY horaedb.cluster.move."
 
 
 def runs_with(states: States, host: str, daemon: str) -> Mapping[str, str]:

@@ -120,6 +120,7 @@ def test_preflight_acquires_the_lock_and_releases_it_where_it_refuses(world: Wor
     assert holder is not None and holder.what == "play.yml"
     refused = play(groups, plays, horaemeta_default_cluster_shard_total=16)
     refused.refused("1 finding; no host has been touched:", "[live.shard-total]")
+    assert "silent_nodes" not in refused.text
     assert "taken over" in " ".join(refused.text.split()), refused.text
     assert operation_lock.EtcdLock(world.topology, 2).holder() is None
     assert [(entry.operation, entry.result) for entry in journal.Journal(world.topology).entries()] == [(holder, journal.INTERRUPTED)]

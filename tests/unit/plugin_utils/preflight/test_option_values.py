@@ -126,3 +126,9 @@ def test_no_rule_raises_on_odd_values() -> None:
         built = build(members, nodes)
         found = built.unreadable or model_rules.findings(model_rules.TOPOLOGY, built.topology)
         settings_rules.problems(built, members, nodes, built.explained(found))
+
+
+@pytest.mark.parametrize(("name", "value"), [("horaemeta_snapshot_keep", 0), ("horaedb_install_method", "Docker")])
+def test_values_that_would_fail_later_are_refused_by_name(name, value):
+    [finding] = findings(name, value)
+    assert name in finding and str(value) in finding
