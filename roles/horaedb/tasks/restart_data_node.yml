@@ -4,7 +4,8 @@
   horaedb.cluster.procedure:
     name: restart_data_node
     options:
-      force: "{{ operation_restart_all | default(false) | bool or horaedb_former_owner.stale | default(false) or meta_proxy_result.restarted | default(false) }}"
+      force: >-
+        {{ operation_restart_all | default(false) | bool or horaedb_former_owner.stale | default(false) or meta_proxy_result.restarted | default(false) }}
   register: horaedb_result
 
 - name: Continue on the members' hosts
