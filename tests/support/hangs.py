@@ -45,10 +45,10 @@ class Hangs:
             return str(refused)
 
     @contextlib.contextmanager
-    def met(self, *hosts: str, least: int = 0) -> Iterator[list[Any]]:
+    def met(self, *hosts: str, least: int = 0, restarted: str = "") -> Iterator[list[Any]]:
         """Make each of these members hang at its next election. Check that the elections happen and the hangs are resolved, and yield the list of cures.
         `least`: the minimum number of hangs, if the elected members aren't known in advance. Earlier cures are deleted, because a member isn't cured
-        repeatedly.
+        repeatedly. `restarted`: a member whose planned restart may end its hang before a cure does.
         """
         made: list[Any] = []
         self._keys.delete_below(CURES)
@@ -62,7 +62,8 @@ class Hangs:
         print("cures: %s" % json.dumps(made))
         assert len(hosts) - len(left) >= (least or len(hosts)), "there was no election of %s, so this proves nothing" % left
         cured = {cure["member"] for cure in made}
-        assert cured == set(hosts) - set(left) or CHANCE, made
+        elected = set(hosts) - set(left)
+        assert elected - {restarted} <= cured <= elected or CHANCE, (made, left)
 
     def elect(self, host: str) -> None:
         """Move the leadership to this member without waiting for the result."""

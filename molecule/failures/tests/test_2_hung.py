@@ -115,7 +115,7 @@ def test_a_second_hang_in_a_row(operator: Operator, cluster: Cluster, load: Load
     view = cluster.assert_whole()
     # A keeper returns the leadership to the member that is about to restart.
     members = [FIRST, SECOND, THIRD] if keepers else [SECOND, THIRD]
-    with load.phase(name("`restart.yml`, the leader's host", keepers) + ", twice in a row") as phase, hangs.met(*members, least=2):
+    with load.phase(name("`restart.yml`, the leader's host", keepers) + ", twice in a row") as phase, hangs.met(*members, least=2, restarted=FIRST):
         operator.done("restart", "--limit", FIRST)
     assert cluster.assert_whole() == view
     assert_bounded(phase, 2 * LONGEST)
