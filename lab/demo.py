@@ -79,7 +79,6 @@ def run() -> None:
     _play(ROOT / "playbooks" / "status.yml", bin_folder, variables)
     address = hosts.find(LAB, NODES[0].name).address
     announce("\n" + kind_banner(_is_simulator(address)))
-    announce(f"\nReady after {time.monotonic() - started:.0f} s. Try these queries:\n")
-    announce("  " + query_command(address, "SHOW TABLES"))
+    announce(f"\nReady after {time.monotonic() - started:.0f} s. Try this query:\n")
     announce("  " + query_command(address, "SELECT * FROM horaedb_cluster_smoke LIMIT 5"))
     announce("\nA shell on a host: python3 -m lab ssh demo db1      Remove everything: make clean, or only the hosts: python3 -m lab down demo")

@@ -21,6 +21,7 @@ PACKAGES = (
     *("liblzma5", "zlib1g"),  # horaedb-server is linked against them
     *("etcd-server", "etcd-client"),  # the simulator runs a real etcd
     *("haproxy", "podman", "crun"),  # the roles install these if missing; preinstalled, so that tests download nothing
+    *("ufw", "firewalld"),  # both disabled; the scenario access enables them
 )
 
 # Two users, to test `become` with and without a password.
@@ -94,7 +95,7 @@ cat > "$root/etc/systemd/system/lab-boot-id.service" <<'END'
 chroot "$root" systemctl enable lab-boot-id.service
 chroot "$root" systemctl set-default multi-user.target
 chroot "$root" systemctl enable ssh.service
-chroot "$root" systemctl disable etcd.service haproxy.service
+chroot "$root" systemctl disable etcd.service haproxy.service firewalld.service
 chroot "$root" systemctl mask getty@.service console-getty.service dev-hugepages.mount \\
     sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount \\
     apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer logrotate.timer systemd-firstboot.service \\

@@ -23,7 +23,7 @@ SUITES = ("quick", "rest")
 # Two of them at the same priority slowed each other down so much that nothing was gained.
 MEASURING = ("chaos", "default", "failures", "operations")
 # Started before the shorter scenarios, so that they don't run alone at the end.
-LONG = ("changes", "disaster", "guards", "interrupted", "members", "moves")
+LONG = ("access", "changes", "disaster", "guards", "interrupted", "members", "moves")
 # Started on every machine, however slow.
 ALWAYS = ("chaos", "default", "guards", "standalone")
 # Seconds: the time limit of a scenario or of a stage at low priority, and the time that must be left to start it. The limits have a large reserve,
@@ -42,8 +42,8 @@ TYPED = [
         f"plugins/plugin_utils/artifacts/{name}.py"
         for name in ("cache", "sources", "image_reference", "image_layers", "image_tree", "image_program", "program", "skopeo", "container_image")
     ),
-    "plugins/plugin_utils/inventory/cluster_model.py",
-    "plugins/plugin_utils/inventory/paths.py",
+    *(f"plugins/plugin_utils/inventory/{name}.py" for name in ("access", "cluster_model", "paths", "users")),
+    *(f"plugins/plugin_utils/preflight/{name}.py" for name in ("access_needs", "access_rules", "certificates")),
     "plugins/plugin_utils/operation",
     *(
         f"plugins/plugin_utils/preflight/{name}.py"

@@ -14,6 +14,7 @@ action_groups:
     - data_copy
     - data_move
     - etcd_member
+    - firewall
     - host_check
     - lost_tables
     - meta_leader

@@ -24,3 +24,7 @@
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
     __step: {name: Remove the members, groups: [horaemeta], role: horaemeta, tasks: remove}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
+    __step: {name: Remove the firewall rules, groups: [horaedb_with_access_rules], role: access, tasks: remove}

@@ -32,6 +32,10 @@
   ansible.builtin.import_playbook: steps/repair_shards.yml
   when: horaedb_downtime is not defined and not preflight_result.silent_nodes
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+  when: horaedb_downtime | default('') == 'end'  # The host may have been reinstalled.
+
 - name: Run the maintenance on one host at a time
   ansible.builtin.import_playbook: steps/maintenance.yml
 

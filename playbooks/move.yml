@@ -8,6 +8,9 @@
   vars:
     __step: {name: Select the hosts to move, groups: [horaemeta, horaedb], role: operation, tasks: choose_moves}
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 - ansible.builtin.import_playbook: steps/one_at_a_time.yml
   vars:
     __step: {name: Move the members, groups: [horaemeta_to_move], role: horaemeta, tasks: move_member}
@@ -35,6 +38,9 @@
   vars:
     __step: {name: Save the metadata with the new addresses, groups: [horaemeta], role: horaemeta, tasks: snapshot}
   when: groups['horaemeta_to_move'] is defined or groups['horaedb_to_move'] is defined
+
+- name: Offer HTTPS and remove former firewall rules
+  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -15,6 +15,10 @@
     - name: Check every daemon
       ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: foresee}
 
+    - name: Check firewall, SELinux and HTTPS
+      ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: "{{ item }}"}
+      loop: "{{ ['admit', 'finish'] if preflight_result.access.values() is any else [] }}"
+
     - name: Find data nodes that gave shards away
       ansible.builtin.set_fact:
         horaedb_former_owner: {stale: "{{ inventory_hostname in preflight_result.former_owners }}"}

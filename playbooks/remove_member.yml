@@ -35,6 +35,9 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_replaced: "{{ horaemeta_remove | default('') | split(',') }}"}
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
     __step: {name: Remove former members, groups: [horaemeta], role: horaemeta, tasks: leave}
@@ -47,6 +50,9 @@
 
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
+
+- name: Offer HTTPS and remove former firewall rules
+  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -12,6 +12,9 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}"}
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 - name: Delete the lost tables of the data node
   ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: forget}
@@ -19,6 +22,9 @@
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
   when: not ansible_check_mode
+
+- name: Offer HTTPS and remove former firewall rules
+  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -27,6 +27,9 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_replaced: "{{ groups['horaemeta_to_replace'] }}"}
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 - ansible.builtin.import_playbook: steps/one_at_a_time.yml
   vars:
     __step: {name: Replace the members, groups: [horaemeta_to_replace], role: horaemeta, tasks: join_member}
@@ -36,6 +39,9 @@
 
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
+
+- name: Offer HTTPS and remove former firewall rules
+  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

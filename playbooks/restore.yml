@@ -9,6 +9,9 @@
   vars:
     __step: {name: Stop the members and restore the metadata, groups: [horaemeta], role: horaemeta, tasks: restore}
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 # The table ids are advanced during the election, in which no client can create a table.
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:

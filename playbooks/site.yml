@@ -4,6 +4,9 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_start_over: true}
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml
 
@@ -18,6 +21,9 @@
 
 - name: Close the members' former client ports
   ansible.builtin.import_playbook: steps/close_former_ports.yml
+
+- name: Offer HTTPS and remove former firewall rules
+  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

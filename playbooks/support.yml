@@ -34,7 +34,8 @@
             content: >-
               {{ __support_report.stdout | horaedb.cluster.without_secrets(
                    ['horaemeta_settings', 'horaemeta_environment', 'horaedb_settings', 'horaedb_environment', 'horaedb_object_store', 'horaedb_wal']
-                   | map('extract', hostvars[inventory_hostname]) | select('defined') | list) }}
+                   | map('extract', hostvars[inventory_hostname]) | select('defined') | list
+                   + [{'passwords': horaedb_users | default({})}]) }}
             dest: "{{ __support_folder.path }}/{{ inventory_hostname }}.txt"
             mode: "0600"
         - name: Write the archive {{ __support_archive }}

@@ -5,6 +5,9 @@
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
 
+- name: Admit the hosts in the firewalls
+  ansible.builtin.import_playbook: steps/admit_hosts.yml
+
 - name: Stage and test the new programs on every host
   ansible.builtin.import_playbook: steps/converge.yml
 
@@ -18,6 +21,9 @@
 
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
+
+- name: Offer HTTPS and remove former firewall rules
+  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -14,7 +14,9 @@
 
     - name: End preflight unless further checks are needed
       ansible.builtin.meta: end_play
-      when: not (preflight_result.new_hosts or preflight_result.remote or preflight_result.lost or preflight_repair | bool) and preflight_result.lives
+      when:
+        - preflight_result.lives and not preflight_repair | bool
+        - not (preflight_result.new_hosts or preflight_result.remote or preflight_result.lost or preflight_result.access.values() is any)
 
     - name: Run the further checks
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: further_checks}

@@ -45,7 +45,7 @@ class ActionModule(ActionBase):
         if "observation" not in answer:
             return dict(result, **answer)
         now = journal.now()
-        status = document(survey.in_use, answer, survey.looks, now, survey.drift)
+        status = document(survey.in_use, answer, survey.looks, now, survey.drift, survey.open_ports)
         if args["dest"]:
             # Resolve the path from the operator's working directory. Replace the file atomically, because a program may be reading it.
             path = os.path.join(os.environ.get("PWD", ""), args["dest"])

@@ -29,9 +29,10 @@ class ActionModule(ActionBase):
             {
                 "topology": {"type": "dict", "required": True},
                 "host": {"type": "str", "required": True},
-                "state": {"type": "str", "choices": ["listening", "connected"]},
+                "state": {"type": "str", "choices": ["listening", "connected", "addresses"]},
                 "callers": {"type": "list", "elements": "str", "default": []},
                 "held": {"type": "dict", "default": {}},
+                "running": {"type": "list", "elements": "str", "default": []},
                 "timeout": {"type": "float", "default": 10},
             }
         )
@@ -41,7 +42,9 @@ class ActionModule(ActionBase):
             if args["state"] == "listening":
                 return dict(result, changed=False, **self._listen(topology, host, args["callers"]))
             if args["state"] == "connected":
-                return dict(result, changed=False, **self._connect(topology, host, args["held"]))
+                return dict(result, changed=False, **self._connect(topology, host, args["held"], args["running"]))
+            if args["state"] == "addresses":
+                return dict(result, changed=False, addresses=self._output_of(connections.addresses_command(self._python, topology, host))["addresses"])
             return dict(result, changed=False, **self._both(topology, host, args["timeout"]))
         except ValueError as error:
             return dict(result, failed=True, msg="the connection test failed on %s: %s" % (host, error))
@@ -50,16 +53,17 @@ class ActionModule(ActionBase):
         output = self._output_of(connections.listen_command(self._python, topology, host, callers))
         return {"held": output["held"], "taken": output["taken"]}
 
-    def _connect(self, topology: Topology, host: str, held: Mapping[str, Sequence[int]] | None) -> dict[str, Any]:
-        output = self._output_of(connections.connect_command(self._python, topology, host, held))
-        return {"tried": len(output["reasons"]), "unreached": connections.unreached(topology, host, output["reasons"]), "address": output["address"]}
+    def _connect(self, topology: Topology, host: str, held: Mapping[str, Sequence[int]], listening: Sequence[str]) -> dict[str, Any]:
+        output = self._output_of(connections.connect_command(self._python, topology, host, held, listening))
+        unreached = connections.unreached(topology, host, output["reasons"])
+        return {"tried": len(output["reasons"]), "unreached": unreached, "address": next(iter(output["addresses"]), "")}
 
     def _both(self, topology: Topology, host: str, timeout: float) -> dict[str, Any]:
         """Listen and connect in one task, as in release 0.5.0. All hosts run it at the same time, so the test is repeated until the others listen."""
         end = time.monotonic() + timeout
         listening = self._listen(topology, host, list(topology.hosts))
         while True:
-            tested = self._connect(topology, host, None)
+            tested = self._connect(topology, host, {}, topology.hosts)
             if not tested["unreached"] or time.monotonic() > end:
                 return {**tested, "taken": listening["taken"]}
 

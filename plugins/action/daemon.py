@@ -31,6 +31,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain im
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import daemon_options, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import install_package
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.service import shell_inspection
 
 MODULE = "horaedb.cluster.daemon"
@@ -165,27 +166,12 @@ class ActionModule(ActionBase):
         return installed
 
     def _install(self, package: Mapping[str, Any], task_vars: Dict[str, Any]) -> None:
-        """Install with the host's package lists. Update the lists only if that fails, because an offline mirror may not allow it."""
-        result: Dict[str, Any] = {}
-        for extra in ({}, {"update_cache": True}):
-            task = self._task.copy()
-            task.args = dict({"name": package["name"], "state": "present"}, **extra)
-            action = self._shared_loader_obj.action_loader.get(
-                "ansible.builtin.package",
-                task=task,
-                connection=self._connection,
-                play_context=self._play_context,
-                loader=self._loader,
-                templar=self._templar,
-                shared_loader_obj=self._shared_loader_obj,
-            )
-            result = action.run(task_vars=task_vars)
-            if not result.get("failed"):
-                # Debian enables and starts a service at its installation. If an operator used the service, the package was already installed.
-                if result.get("changed") and package.get("unused_service"):
-                    self._low_level_execute_command("systemctl disable --now " + shlex.quote(package["unused_service"]))
-                return
-        raise Refused("packages: %s can't be installed: %s" % (package["name"], result.get("msg")))
+        result = install_package(self, package["name"], task_vars)
+        if result.get("failed"):
+            raise Refused("packages: %s can't be installed: %s" % (package["name"], result.get("msg")))
+        # Debian enables and starts a service at its installation. If an operator used the service, the package was already installed.
+        if result.get("changed") and package.get("unused_service"):
+            self._low_level_execute_command("systemctl disable --now " + shlex.quote(package["unused_service"]))
 
     def _module(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Dict[str, Any]:
         # Without this setting, Ansible logs every option including secrets to the host's journal. no_log of AnsibleModule doesn't prevent it.

@@ -11,8 +11,11 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.places import NFT
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import report
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS as ACCESS_DEFAULTS
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import HOSTS, Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
@@ -25,11 +28,12 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 
 
-def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool) -> list[tuple[str, str]]:
+def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool, access: Access) -> list[tuple[str, str]]:
     """Return the packages that the roles need on this host, each with a path that it provides."""
-    packages = []
+    packages = [("nftables", NFT)] if access.firewall else []
     for variables in daemons:
-        if several_members and variables.get("horaedb_meta_endpoint") == "proxy":
+        has_meta_proxy = several_members and variables.get("horaedb_meta_endpoint") == "proxy"
+        if has_meta_proxy or (access.has_tls and "meta_proxy_package" in variables):
             packages.append((str(variables["meta_proxy_package"]), str(variables["meta_proxy_executable"])))
         for role in ("horaemeta", "horaedb"):
             engine = container.ENGINES.get(str(variables.get(role + "_install_method")))
@@ -65,6 +69,7 @@ class ActionModule(ActionBase):
             of_members, of_nodes = read.of_members(members), read.of_nodes(nodes)
             topology = build(of_members, of_nodes).topology
             several_members = len(read.hosts("horaemeta", args["members"])) > 1
+            access = Access.from_variables(read.of(host, ACCESS_DEFAULTS))
             python = str(read.of(host, {"ansible_python_interpreter": None})["ansible_python_interpreter"] or "python3")
         except AnsibleError as error:
             return dict(result, failed=True, msg=str(error))
@@ -73,7 +78,7 @@ class ActionModule(ActionBase):
         if python.startswith("auto"):
             python = "python3"
         try:
-            packages = _packages([*of_members.values(), *of_nodes.values()], several_members) if args["packages"] else []
+            packages = _packages([*of_members.values(), *of_nodes.values()], several_members, access) if args["packages"] else []
             script = host_script.script(python, member_paths, node_paths, placement_rules.data_and_logs(topology), packages)
             # Standard input prevents a terminal, as for every module with pipelining. sudo must work without one.
             in_data = b"\n" if self._connection.is_pipelining_enabled() else None

@@ -32,7 +32,7 @@ class ActionModule(ActionBase):
         take_over = options.pop("take_over", None) or self._broken_lock(variables)
         answer = acquire_lock(module, options, [take_over] if isinstance(take_over, str) else take_over)
         # Before a cluster exists, the lock is a file on this host.
-        return dict(result, **answer, host=variables["inventory_hostname"])
+        return dict(result, **answer, host=self._task.delegate_to or variables["inventory_hostname"])
 
     def _broken_lock(self, variables: Mapping[str, Any]) -> list[str]:
         """Return the ID of the lock that the operator wants to take over."""

@@ -58,6 +58,7 @@ class ActionModule(ActionBase):
                 "moved": {"type": "list", "elements": "str", "default": []},
                 "storage": {"type": "dict", "default": {}},
                 "connections": {"type": "dict", "default": {}},
+                "users_files": {"type": "dict", "default": {}},
                 "brief": {"type": "bool", "default": False},
                 "configurations": {"type": "bool", "default": False},
             }
@@ -109,11 +110,24 @@ class ActionModule(ActionBase):
         forks = context.CLIARGS.get("forks") or constants.DEFAULT_FORKS
         run = cluster_check.Run(read.play_hosts, "ansible_limit" in variables, forks, taken)
         verdict = cluster_check.judge(built.topology, seen, states, args, run)
-        findings = findings + verdict.findings
+        access_findings, result["access"] = self._check_access(read, built, states, seen, args, run.limited)
+        findings = findings + verdict.findings + access_findings
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
         result.update(verdict.returned, operation=answer.get("operation"), **cluster_check.facts(built.topology, seen, read.play_hosts))
         return self._answer(result, built, findings, verdict.unseen, answer.get("warnings", ()))
+
+    def _check_access(
+        self, read: Variables, built: Built, states: Mapping[str, HostState], seen: Observation, args: Mapping[str, Any], is_limited: bool
+    ) -> tuple[list[Finding], dict[str, Any]]:
+        """Return the findings about access that need the hosts or the cluster, and the result `access`."""
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_needs, access_rules
+
+        hosts = access_needs.read_hosts(read, built.topology, states)
+        findings = access_rules.wrong_users_file(built.topology, args["users_files"])
+        if is_limited:
+            findings += access_rules.limited_run(built.topology, {name: host.may_be_blocked for name, host in hosts.items()}, seen.lives)
+        return findings, access_needs.needs(built.topology, hosts)
 
     def _misread(self, read: Variables, members: list[str], nodes: list[str], built: Built, whole: bool) -> list[Finding]:
         """Find variables and files that would be ignored or misread. Without `whole`, check only the inputs of status.yml."""
@@ -121,11 +135,13 @@ class ActionModule(ActionBase):
 
         if not whole:
             return argument_specs.input_problems(read, read.play_hosts[:1], "horaedb_cluster_status_")
-        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import assignment_rules, hook_rules, inventory_rules
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_rules, assignment_rules, hook_rules, inventory_rules
 
         names = {host: read.names(host) for host in dict.fromkeys((*members, *nodes))}
         findings = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, members, nodes)
         findings += hook_rules.problems(read, [host for host in names if host in read.play_hosts])
+        if not built.unreadable:
+            findings += access_rules.problems(built.topology, {host: read.of(host, access_rules.VARIABLES) for host in names})
         assignment = read.of(read.play_hosts[0], {"horaedb_assignment_file": None})["horaedb_assignment_file"]
         if assignment and not built.unreadable:
             findings += assignment_rules.wrong_assignment(built.topology, str(assignment))

@@ -159,6 +159,11 @@ options:
         description: Content of the file.
         type: str
         required: true
+      secret:
+        description: Whether the whole file is a secret. A diff then only shows that it changes.
+        type: bool
+        default: false
+        version_added: 0.6.0
   environment:
     description: Environment variables, written to the file C(environment) of the generation. Load it in the unit with C(EnvironmentFile=@dir@/environment).
     type: dict

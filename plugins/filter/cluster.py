@@ -92,7 +92,8 @@ def site_plan(hosts: list[str], hostvars: Mapping[str, Any], members: list[str],
 
     results = role_results.daemon_results(hostvars, hosts)
     lost = next((plain(result["lost"]) for host in hosts if (result := role_results.result(hostvars, host, "preflight_result"))), [])
-    return "\n".join(text.lines(results, members, nodes, lost))
+    others = {step: [host for host in hosts if text.is_pending(role_results.result(hostvars, host, name))] for name, step in text.OTHER_STEPS.items()}
+    return "\n".join(text.lines(results, members, nodes, lost, others))
 
 
 def failures(hosts: list[str], hostvars: Mapping[str, Any]) -> dict[str, Any]:

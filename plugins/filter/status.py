@@ -45,12 +45,14 @@ def preflight_command(topology: Mapping[str, Any], host: str) -> str:
 def preflight_report(hosts: Sequence[str], hostvars: Mapping[str, Any], survey: str, connections: Mapping[str, Any]) -> dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import ERROR
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
-    from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_survey, preflight_text
+    from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_survey, open_ports, preflight_text
 
     surveys = {host: host_survey.parse(output.output_of(hostvars[host][survey])) for host in hosts}
     tried = plain(connections)
-    found = [asdict(finding) for finding in preflight_text.findings(surveys, tried)]
-    return {"text": "\n".join(preflight_text.lines(surveys, tried)), "findings": found, "passed": all(one["severity"] != ERROR for one in found)}
+    unprotected = open_ports.findings_of_preflight(hosts, hostvars)
+    findings = [asdict(finding) for finding in preflight_text.findings(surveys, tried, unprotected)]
+    text = "\n".join(preflight_text.lines(surveys, tried, unprotected))
+    return {"text": text, "findings": findings, "passed": all(finding["severity"] != ERROR for finding in findings)}
 
 
 def report_command(topology: Mapping[str, Any], host: str, since: str) -> str:

@@ -16,7 +16,7 @@ description:
   - This lookup is internal and may change in any release.
 options:
   _terms:
-    description: The name of a method in C(plugins/plugin_utils/operation/run_state.py), and its arguments.
+    description: The name of a method in C(run_state.py) or C(access_state.py) in C(plugins/plugin_utils/operation), and its arguments.
     type: list
     elements: str
     required: true
@@ -39,10 +39,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.run_state import RunState
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.access_state import AccessState
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **_options: Any) -> list[Any]:
         method, *arguments = terms
-        return [getattr(RunState(variables or {}, self._templar.template), method)(*arguments)]
+        return [getattr(AccessState(variables or {}, self._templar.template), method)(*arguments)]

@@ -89,6 +89,17 @@ options:
         table's metadata in HoraeMeta and creates it again, or uses C(horaedb_cluster_smoke_2) or C(horaedb_cluster_smoke_3) with a warning.
     type: bool
     default: false
+  login:
+    description: The user for O(prove), if HoraeDB has users. With an empty dictionary, the test sends no password.
+    type: dict
+    version_added: 0.6.0
+    suboptions:
+      username:
+        description: Name of the user.
+        type: str
+      password:
+        description: Its password.
+        type: str
   record:
     description:
       - Once the cluster is complete and tested, record the data node of each shard in the cluster's etcd, under the key
@@ -264,7 +275,9 @@ def run(module: AnsibleModule, gate: verify.Gate, clock: Callable[[], datetime])
     result["former_owners"] = list(moved_shards.former_owners(topology, passed.seen))
     elapsed = passed.elapsed
     if params["prove"] and not module.check_mode:
-        proof = verify.proved(topology, max(0.0, params["timeout"] - elapsed), params["interval"])
+        user = params["login"] or {}
+        login = (user["username"], user["password"] or "") if user.get("username") else None
+        proof = verify.proved(topology, max(0.0, params["timeout"] - elapsed), params["interval"], login)
         elapsed += proof.elapsed
         result["proved"] = True
         for note in proof.notes:
@@ -319,6 +332,7 @@ def main() -> None:
             settled={"type": "bool", "default": False},
             restarted={"type": "list", "elements": "str", "default": []},
             prove={"type": "bool", "default": False},
+            login={"type": "dict", "options": {"username": {"type": "str"}, "password": {"type": "str", "no_log": True}}},
             record={"type": "bool", "default": False},
             operation={"type": "dict"},
             before={"type": "dict", "default": {}},

@@ -28,10 +28,10 @@ options:
     required: true
   state:
     description:
-      - Which half of the test to run.
+      - Which half of the test to run. V(addresses) only returns RV(addresses).
       - Without it, the module runs both. Then it must run on all hosts at the same time, so C(forks) must be at least their number.
     type: str
-    choices: [listening, connected]
+    choices: [listening, connected, addresses]
   callers:
     description: Inventory hosts that will connect to this host. If the list is empty, no port is held. For O(state=listening).
     type: list
@@ -43,6 +43,11 @@ options:
       - At all other ports a refused connection counts as success, because a daemon may be stopped.
     type: dict
     default: {}
+  running:
+    description: Inventory hosts whose daemons are running, so that a refused connection is a failure. For O(state=connected).
+    type: list
+    elements: str
+    default: []
   timeout:
     description: Seconds for the test if O(state) isn't set.
     type: float
@@ -120,6 +125,11 @@ address:
   description: The address from which this host sends to the others.
   returned: with O(state=connected)
   type: str
+addresses:
+  description: All addresses from which this host sends to the others.
+  returned: with O(state=addresses)
+  type: list
+  elements: str
 held:
   description: Ports that the background process holds.
   returned: with O(state=listening)

@@ -108,6 +108,10 @@ state:
     packages:
       description: Missing packages that can't be installed, each with the reason. Empty unless O(packages) is true.
       type: dict
+    access:
+      description: Contains V(ufw), V(firewalld) and V(selinux) if they are active, and further words about the collection's own firewall rules.
+      type: list
+      elements: str
   sample:
     host: db1
     uid: 0

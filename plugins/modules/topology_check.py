@@ -116,6 +116,11 @@ options:
     type: dict
     default: {}
     version_added: 0.6.0
+  users_files:
+    description: Data node to the reason why the file in C(horaedb_settings.server.auth.source) can't be used there. Each reason is a finding.
+    type: dict
+    default: {}
+    version_added: 0.6.0
   brief:
     description: Whether a refusal returns only its message. Ansible prints the whole result of a failed task.
     type: bool
@@ -338,6 +343,14 @@ start_over:
     - The data directories of each inventory host, if the inventory differs from a cluster that was never verified and has no tables.
       That cluster has to be recreated.
     - Otherwise empty.
+  returned: with O(live)
+  type: dict
+  version_added: 0.6.0
+access:
+  description:
+    - The work for the role C(horaedb.cluster.access). Needs O(states).
+    - C(firewall) is true if any host has or gets firewall rules. C(selinux) and C(https) are lists of hosts. C(users_file) is true if the operator
+      provides the file of users.
   returned: with O(live)
   type: dict
   version_added: 0.6.0

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import json
 import socket
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
@@ -19,6 +21,20 @@ class NoAnswer(Refused):
     """The node couldn't be reached, or closed the connection before answering."""
 
 
+# Further header lines of the requests to data nodes. etcd would refuse them.
+_HEADERS: list[str] = []
+
+
+@contextlib.contextmanager
+def logged_in(user: str, password: str) -> Iterator[None]:
+    """Send this login to the data nodes inside a `with` block."""
+    _HEADERS.append("Authorization: Basic %s\r\n" % base64.b64encode(("%s:%s" % (user, password)).encode()).decode())
+    try:
+        yield
+    finally:
+        _HEADERS.pop()
+
+
 def _request(url: str, body: object, timeout: float) -> tuple[int, bytes]:
     """Send a request and return status and body, without http.client, which takes three times the processor time: the load sends 40 requests a second.
     With HTTP/1.0 the answer isn't chunked and ends with the connection.
@@ -26,7 +42,8 @@ def _request(url: str, body: object, timeout: float) -> tuple[int, bytes]:
     parts = urlsplit(url)
     content = b"" if body is None else json.dumps(body).encode()
     method = "GET" if body is None else "POST"
-    head = "%s %s HTTP/1.0\r\nHost: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n" % (method, parts.path, parts.netloc, len(content))
+    head = "%s %s HTTP/1.0\r\nHost: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n" % (method, parts.path, parts.netloc, len(content))
+    head += "".join(_HEADERS if parts.path.startswith(("/sql", "/route/")) else ()) + "\r\n"
     with socket.create_connection((parts.hostname, parts.port), timeout) as connection:
         connection.sendall(head.encode() + content)
         with connection.makefile("rb") as stream:

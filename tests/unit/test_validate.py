@@ -21,6 +21,7 @@ BROKEN = {
     "paths.shared": "horaedb_data_dir=/var/lib",
     "artifact.binary": "horaedb_binary=/bin/true",
     "repair.assignment": "horaedb_assignment_file=/nowhere/assignment.json",
+    "users.value": '{"horaedb_users": {"a,b": "secret"}}',
     "environment.unknown": '{"horaedb_environment": {"HORAEDB_SERVER_ADDRESS": "192.0.2.1"}}',
 }
 

@@ -25,3 +25,6 @@ horaedb_wal:
     client:
       # Use a separate Kafka cluster for each HoraeDB cluster, because topic names don't contain the cluster's name. Only PLAINTEXT listeners are supported.
       boost_brokers: [kafka1.example.com:9092, kafka2.example.com:9092, kafka3.example.com:9092]
+
+# Only the cluster's hosts reach HoraeMeta, which has no passwords. For users, HTTPS and a list of clients, see docs/security.md.
+horaedb_cluster_firewall: true

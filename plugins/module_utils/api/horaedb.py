@@ -6,9 +6,13 @@
 
 from __future__ import annotations
 
-from typing import Dict
+import base64
+from typing import Dict, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, AnyPlace, Client, Daemon, understood
+
+# Name and password of a user.
+Login = Tuple[str, str]
 
 
 class HoraeDB:
@@ -32,10 +36,13 @@ class HoraeDB:
         answer = self._daemon.call("GET", "/debug/shards")
         return understood(answer.url, answer.json(), lambda entries: {int(entry["id"]): str(entry["status"]) for entry in entries})
 
-    def sql(self, statement: str) -> Answer:
-        """Execute a statement and return the answer, whatever its status. Raises only Unreachable."""
+    def sql(self, statement: str, login: Optional[Login] = None) -> Answer:
+        """Execute a statement and return the answer, whatever its status. Raises only Unreachable. No other request here needs a login."""
         # Without this content type HoraeDB parses the whole JSON document as SQL.
-        return self._daemon.call("POST", "/sql", {"query": statement}, {"Content-Type": "application/json"})
+        headers = {"Content-Type": "application/json"}
+        if login:
+            headers["Authorization"] = "Basic " + base64.b64encode(":".join(login).encode()).decode()
+        return self._daemon.call("POST", "/sql", {"query": statement}, headers)
 
     def flush(self) -> Answer:
         """Write all tables in memory to storage. The answer's `failed` lists the tables that couldn't be written. Raises only Unreachable."""

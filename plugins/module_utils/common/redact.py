@@ -63,16 +63,16 @@ def without_logins(text: str) -> str:
     return _LOGIN.sub("//%s@" % MASK, text)
 
 
-def secrets_in(tree: Any) -> Iterator[str]:
+def secrets_in(tree: Any, is_secret: bool = False) -> Iterator[str]:
     """Yield the texts under keys with secret-looking names, at any depth."""
     if isinstance(tree, Mapping):
         for key, value in tree.items():
-            if _SECRET_KEY.fullmatch(str(key)) and isinstance(value, str):
-                yield value
-            yield from secrets_in(value)
+            yield from secrets_in(value, is_secret or bool(_SECRET_KEY.fullmatch(str(key))))
     elif isinstance(tree, (list, tuple)):
         for item in tree:
-            yield from secrets_in(item)
+            yield from secrets_in(item, is_secret)
+    elif is_secret and isinstance(tree, str):
+        yield tree
 
 
 def _in_rust(secret: str) -> str:

@@ -68,6 +68,9 @@ def summary(topology: Topology, seen: Observation) -> Dict[str, Any]:
     }
 
 
-def query(endpoint: str) -> str:
-    """Return a query as a shell command."""
-    return "curl -s -H 'content-type: application/json' -d '{\"query\":\"SHOW TABLES\"}' %s/sql" % endpoint
+def query(endpoint: str, needs_login: bool) -> str:
+    """Return a shell command that reads the table of the write-read test. SHOW TABLES would only list the tables of one data node.
+
+    curl prompts for the password.
+    """
+    return "curl -s %s-d 'SELECT * FROM horaedb_cluster_smoke' %s/sql" % ("-u USER " if needs_login else "", endpoint)

@@ -16,7 +16,7 @@ import secrets
 from functools import partial
 from typing import Any, Callable, Dict, List, Optional, TypeVar
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB, Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, CallFailed, Client, Unreachable, at_once
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -36,6 +36,8 @@ REMEDY = (
     "If CREATE TABLE is refused for other tables as well (Shard version mismatch), restart the data nodes one by one: "
     "ansible-playbook horaedb.cluster.restart --limit horaedb"
 )
+
+WRONG_LOGIN = "A data node has other users than the inventory: run horaedb.cluster.site without --limit to apply horaedb_users to all of them"
 
 # Seconds. If a table in a complete cluster can't be found or created for this long, it is half created.
 HALF_MADE_AFTER = 15.0
@@ -95,7 +97,8 @@ class Proof:
     `whole`: returns True if the cluster's shards have no problems. Only then can a missing table be half created.
     """
 
-    def __init__(self, topology: Topology, whole: Callable[[], bool], nonce: Optional[str] = None) -> None:
+    def __init__(self, topology: Topology, whole: Callable[[], bool], nonce: Optional[str] = None, login: Optional[Login] = None) -> None:
+        self._login = login
         self._topology = topology
         self._nodes = topology.nodes
         self._whole = whole
@@ -135,7 +138,7 @@ class Proof:
 
     def _insert(self) -> None:
         node = self._nodes[0]
-        answer = _sql(node, INSERT % (self._tables[0], self._nonce))
+        answer = self._sql(node, INSERT % (self._tables[0], self._nonce))
         if answer != {"affected_rows": 1}:
             raise NotProved("INSERT through data node %s should have written one row and answered %s" % (node_label(node), answer))
 
@@ -143,7 +146,7 @@ class Proof:
         if self._missing_since is None:
             self._missing_since = self._elapsed
         try:
-            _sql(self._nodes[0], CREATE % self._tables[0])
+            self._sql(self._nodes[0], CREATE % self._tables[0])
         except _Refused as refused:
             if self._elapsed - self._missing_since >= HALF_MADE_AFTER and self._whole() and self._nobody_has_it():
                 self._leave_half_made(refused)
@@ -158,7 +161,7 @@ class Proof:
 
         def lacks(node: Node) -> bool:
             try:
-                _sql(node, SELECT % self._tables[0])
+                self._sql(node, SELECT % self._tables[0])
             except _Refused as refused:
                 return refused.no_table()
             except (NotProved, _NotYet):
@@ -210,7 +213,7 @@ class Proof:
                 )
 
     def _select(self) -> None:
-        for node, answer in self._everywhere(lambda node: _sql(node, SELECT % self._tables[0]), SQL_TIMEOUT).items():
+        for node, answer in self._everywhere(lambda node: self._sql(node, SELECT % self._tables[0]), SQL_TIMEOUT).items():
             if answer == {"rows": [{"nonce": self._nonce}]}:
                 continue
             sentence = "SELECT through data node %s should have read back the row with nonce %s and answered %s" % (
@@ -224,6 +227,9 @@ class Proof:
             self._steps = self._all_steps()
             raise _NotYet(sentence)
 
+    def _sql(self, node: Node, statement: str) -> Any:
+        return _document(node, statement.split()[0], lambda: HoraeDB(node.http, Client(SQL_TIMEOUT)).sql(statement, self._login))
+
     def _everywhere(self, request: Callable[[Node], Result], timeout: float) -> Dict[Node, Result]:
         answers = at_once({node: partial(request, node) for node in self._nodes}, timeout)
         for node in self._nodes:
@@ -236,10 +242,6 @@ def _other_row(answer: Any) -> bool:
     """Return True if this is the row of another write-read test."""
     rows = answer.get("rows") if isinstance(answer, dict) else None
     return isinstance(rows, list) and len(rows) == 1 and isinstance(rows[0], dict) and isinstance(rows[0].get("nonce"), str)
-
-
-def _sql(node: Node, statement: str) -> Any:
-    return _document(node, statement.split()[0], lambda: HoraeDB(node.http, Client(SQL_TIMEOUT)).sql(statement))
 
 
 def _flush(node: Node) -> List[str]:
@@ -258,8 +260,9 @@ def _document(node: Node, what: str, request: Callable[[], Answer]) -> Any:
         return answer.json()
     except CallFailed as error:
         sentence = "%s through data node %s failed: %s" % (what, node_label(node), error)
-        if answer.status == 401:
-            raise NotProved(sentence + ". HoraeDB requires credentials: run without the write-read test (prove: false)") from error
+        # The second form comes from the data node to which the statement was forwarded.
+        if answer.status == 401 or "status: Unauthenticated" in answer.text:
+            raise NotProved("%s. %s" % (sentence.rstrip("."), WRONG_LOGIN)) from error
         if answer.status in PASSING:
             raise _Refused(sentence, answer.text) from error
         raise NotProved(sentence) from error

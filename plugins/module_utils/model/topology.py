@@ -108,6 +108,8 @@ class Node:
     former_name: str
     # HoraeMeta address until the next restart, if it was changed, for example by a new proxy port; otherwise empty.
     former_meta_addr: str
+    # `server.auth.source` if authentication is on; otherwise empty.
+    users_file: str = ""
 
     @property
     def name(self) -> str:

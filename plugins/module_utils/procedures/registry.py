@@ -44,11 +44,12 @@ def _other_procedures() -> List[Callable[..., Any]]:
         restart_for_repair,
         restore_shards,
     )
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.selinux import configure_selinux
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.write_archive import write_archive
 
     return [
         *(take_data_node_out, take_member_out, return_member, return_data_node),
         *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member),
         *(plan_repair, restart_for_repair, restore_shards),
-        *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data),
+        *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data, configure_selinux),
     ]

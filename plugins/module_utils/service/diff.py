@@ -50,7 +50,11 @@ def _texts(host: Host, desired: Desired, base: Optional[str], redactor: Redactor
         if base and name == layout.service and base != desired.generation:
             # Every unit contains its generation's name, which isn't a change made by the operator.
             before = (before or b"").replace(base.encode(), desired.generation.encode())
-        entries.append(_text(posixpath.join(layout.link("current"), name), before, content, redactor))
+        path = posixpath.join(layout.link("current"), name)
+        if name in desired.secret_configs:
+            entries.append(_entry(path, "", "" if before == content else "# (the content is secret)\n"))
+        else:
+            entries.append(_text(path, before, content, redactor))
     return entries
 
 

@@ -138,6 +138,8 @@ class Desired:
     product: str = ""
     # The digest of a generation that is already on the host. Only name, root and unit_text are needed to start it.
     staged: str = ""
+    # The names of the configs that a diff must not show.
+    secret_configs: Tuple[str, ...] = ()
 
     @cached_property
     def layout(self) -> Layout:
@@ -255,6 +257,7 @@ def from_options(options: Mapping[str, Any]) -> Desired:
         links=links_of(options),
         image=image,
         product=options.get("product") or "",
+        secret_configs=tuple(config["name"] for config in options.get("configs") or () if config.get("secret")),
     )
 
 

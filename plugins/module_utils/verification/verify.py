@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, Callable, Collection, Dict, List, Mapping, Optional, Sequence, Tuple
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -163,9 +164,9 @@ class Proved:
     elapsed: float
 
 
-def proved(topology: Topology, timeout: float, interval: float) -> Proved:
+def proved(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Proved:
     """Write, flush and read through every data node. Raises Failed."""
-    proof = write_read_test.Proof(topology, lambda: not Gate(topology).look(Cure(topology))[1])
+    proof = write_read_test.Proof(topology, lambda: not Gate(topology).look(Cure(topology))[1], login=login)
     head = "cluster %s looks ready and doesn't work" % topology.cluster
     try:
         waited = wait(proof.poll, timeout, interval)

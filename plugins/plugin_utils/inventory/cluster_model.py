@@ -19,7 +19,7 @@ from urllib.parse import urlsplit
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Faults, Finding, by_value, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import paths
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import LEASE, LOCK_TTL, storage_table
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import LEASE, LOCK_TTL, USERS_FILE, storage_table
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.addresses import is_malformed_ipv4
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.tree import merge
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import Kind, values_of_keys
@@ -267,6 +267,7 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], way: _Way, findi
     store, store_dir = storage("analytic.storage.object_store", "horaedb_object_store")
     wal, wal_dir = storage("analytic.wal", "horaedb_wal")
     etcd_client = "cluster_deployment.etcd_client."
+    has_users = winner("server.auth.enable", "", bool(values.get("horaedb_users")), "")[0] is True
     derived = {"horaedb_server_addr": address, **_followed(members)}
     return Node(
         host=host,
@@ -284,6 +285,7 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], way: _Way, findi
         former_http_port=0,
         former_name="",
         former_meta_addr="",
+        users_file=str(winner("server.auth.source", "", USERS_FILE, "")[0] or "") if has_users else "",
         # The file contains the address that the endpoint setting stands for.
         **_keys("horaedb", read, winner, {**values, "horaedb_meta_endpoint": way.meta_addr}, derived),
     )

@@ -214,24 +214,25 @@ def _is_local(address: str) -> bool:
     return True
 
 
-def own_address(peers: List[str]) -> str:
-    """Return the address from which this host sends to its peers, or an empty text."""
+def own_addresses(peers: List[str]) -> List[str]:
+    """Return the addresses from which this host sends to its peers."""
+    addresses = []
     for peer in peers:
         try:
             # Connecting a UDP socket sends nothing.
             with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
                 probe.connect((peer, 9))
-                return str(probe.getsockname()[0])
+                addresses.append(str(probe.getsockname()[0]))
         except OSError:
             continue
-    return ""
+    return list(dict.fromkeys(addresses))
 
 
 def main(options: Dict[str, Any]) -> None:
     if "ports" in options:
         result: Dict[str, Any] = dict(listen(options["host"], options["ports"], options["callers"], options["seconds"]))
     else:
-        result = {"reasons": connect(options["host"], options["targets"]), "address": own_address(options["peers"])}
+        result = {"reasons": connect(options["host"], options["targets"]), "addresses": own_addresses(options["peers"])}
     sys.stdout.write(json.dumps(result) + "\n")
 
 

@@ -71,11 +71,19 @@ def _ports(topology: Topology, host: str) -> Iterator[tuple[int, str]]:
                 yield port, "" if port == daemon.http_port and daemon.former_http_port else unit
 
 
-def connect_command(python: str, topology: Topology, host: str, held: Mapping[str, Sequence[int]] | None) -> str:
-    """Connect from this host to all ports. held: the ports that listen_command holds, by host. None: a daemon or listen_command holds every port."""
-    targets = [(one.host, one.address, one.port, None if held is None else one.port in held.get(one.host, ())) for one in wanted(topology, host)]
-    peers = sorted({one.address for one in wanted(topology, host) if one.host != host})
-    return _command(python, host=host, targets=targets, peers=peers)
+def connect_command(python: str, topology: Topology, host: str, held: Mapping[str, Sequence[int]], listening: Sequence[str] = ()) -> str:
+    """Connect from this host to all ports. held: the ports that listen_command holds, by host. listening: hosts on which every port must be open."""
+    targets = [(one.host, one.address, one.port, None if one.host in listening else one.port in held.get(one.host, ())) for one in wanted(topology, host)]
+    return _command(python, host=host, targets=targets, peers=_peers(topology, host))
+
+
+def addresses_command(python: str, topology: Topology, host: str) -> str:
+    """Report the addresses from which this host connects to the others."""
+    return _command(python, host=host, targets=[], peers=_peers(topology, host))
+
+
+def _peers(topology: Topology, host: str) -> list[str]:
+    return sorted({one.address for one in wanted(topology, host) if one.host != host})
 
 
 def unreached(topology: Topology, host: str, reasons: Sequence[str]) -> list[dict[str, Any]]:

@@ -15,6 +15,7 @@ import shlex
 from collections.abc import Sequence
 from typing import Tuple
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import places as firewall_places
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MARK
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Change, values_of_keys
 
@@ -111,6 +112,23 @@ runs horaedb
 beside horaedb-shard-keeper
 beside horaedb-meta-proxy
 """
+# Prints the words of HostState.access.
+_ACCESS = """
+access=''
+[ ! -e /usr/sbin/ufw ] || ! grep -qsx ENABLED=yes /etc/ufw/ufw.conf || access="$access ufw"
+[ ! -e /usr/sbin/firewalld ] || ! systemctl is-active --quiet firewalld || access="$access firewalld"
+[ ! -e /sys/fs/selinux/enforce ] || access="$access selinux"
+[ ! -e /opt/horaedb-https ] || access="$access https"
+if [ -d %(FOLDER)s ]; then
+  access="$access rules"
+  ! %(NFT)s list table %(TABLE)s >/dev/null 2>&1 || access="$access table"
+  first %(OWN_ADDRESSES)s ''
+  admitted=admitted
+  for address in $value; do grep -qswF "$address" /proc/net/fib_trie || admitted=''; done
+  access="$access $admitted"
+fi
+echo "access=$access"
+""" % vars(firewall_places)
 _SCRIPT = """
 # Whether etcd's files contain an assignment record, which each successful run writes, or a table other than the write-read test's.
 used() {
@@ -219,6 +237,6 @@ def script(
 
 
 def runs_script() -> str:
-    """Return the part that prints the settings of the running daemons. host_state.runs_of() reads its output."""
+    """Return the part that prints the settings of the running daemons and the firewalls. host_state.runs_of() and access_of() read its output."""
     keys, environment = "|".join(_KEYS).replace(".", r"\."), "|".join(row.environment for row in ROWS if row.environment)
-    return _RUNS % {"mark": MARK, "keys": keys, "environment": environment}
+    return _RUNS % {"mark": MARK, "keys": keys, "environment": environment} + _ACCESS

@@ -29,6 +29,8 @@ class HostState:
     `runs`: daemon that is running, or is stopped and has data -> key of its file -> value at its start, including its user, install_dir and log_dir.
     The keeper and the proxy only have directories. The proxy also has `asks`, the members' addresses.
     `packages`: missing package that can't be installed -> reason.
+    `access`: `ufw`, `firewalld` and `selinux` if they are active; `https` if that proxy is installed; `rules` if the collection has written firewall rules,
+    `table` if its table is loaded, and `admitted` if the host still has the addresses in those rules.
     """
 
     host: str
@@ -47,6 +49,7 @@ class HostState:
     glibc: Tuple[int, ...] = ()
     places: Mapping[str, Tuple[str, bool, str]] = field(default_factory=dict)
     packages: Mapping[str, str] = field(default_factory=dict)
+    access: Sequence[str] = field(default_factory=list)
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))
@@ -78,7 +81,13 @@ def parse(host: str, stdout: str) -> HostState:
         member_id=_member_id(bytes.fromhex(pairs.get("member_log", ""))),
         places=dict(_place(line) for line in map(str.strip, stdout.splitlines()) if line.startswith("place ")),
         packages=dict(_package(line) for line in map(str.strip, stdout.splitlines()) if line.startswith("package ")),
+        access=access_of(stdout),
     )
+
+
+def access_of(stdout: str) -> List[str]:
+    """Return HostState.access."""
+    return [word for line in stdout.splitlines() if line.startswith("access=") for word in line.partition("=")[2].split()]
 
 
 def _place(line: str) -> Tuple[str, Tuple[str, bool, str]]:

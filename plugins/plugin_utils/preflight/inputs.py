@@ -12,6 +12,22 @@ from __future__ import annotations
 from typing import Any
 
 INPUTS: dict[str, dict[str, Any]] = {
+    "horaedb_cluster_firewall": {
+        "type": "bool",
+        "description": "True: close the daemons' ports to hosts that don't belong ([security.md](security.md#firewall)). "
+        "False: leave them open, without the warning of status.yml and preflight.yml.",
+    },
+    "horaedb_cluster_administrators": {"type": "list", "description": "IP addresses and networks that may connect to all ports of the daemons."},
+    "horaedb_clients": {"type": "list", "description": "IP addresses and networks that may connect to the client ports; by default all."},
+    "horaedb_client_protocols": {
+        "type": "list",
+        "description": "The client ports: `http`, `https`, `grpc`, `mysql`, `postgresql`. By default `grpc`, either `https` with a certificate or `http` "
+        "without, and the last two only without users.",
+    },
+    "horaedb_cluster_open_ports": {"type": "bool", "description": "False: don't open the cluster's ports in firewalld and ufw."},
+    "horaedb_tls_certificate": {"type": "str", "description": "The data node's certificate for HTTPS, followed by its intermediate certificates, as PEM."},
+    "horaedb_tls_key": {"type": "str", "no_log": True, "description": "The private key of the certificate, as PEM."},
+    "horaedb_tls_port": {"type": "int", "description": "The port for HTTPS, 5443 by default."},
     "horaedb_downtime": {
         "type": "str",
         "choices": ["begin", "end"],

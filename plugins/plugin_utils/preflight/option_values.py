@@ -41,8 +41,8 @@ _SYNTAX = (
 )
 # Texts that may be numbers in YAML.
 _NUMBERS = ("_cluster_pause", "_memory_max")
-# A shell command may contain # and several lines.
-_COMMAND = "horaedb_downtime_command"
+# Texts that may contain # and several lines.
+_FREE_TEXTS = ("horaedb_downtime_command", "horaedb_tls_certificate", "horaedb_tls_key")
 # systemd reads these values as octal numbers, and YAML converts 0077 to 63.
 _OCTAL = re.compile(r"UMask$|\w+Mode$")
 
@@ -95,7 +95,7 @@ def _text(name: str, option: Option, value: Any) -> Iterator[Problem]:
         yield name, _is_not(name, option, value, "a text")
     elif not isinstance(value, str):
         yield name, "%s is %s, which YAML doesn't read as a text: put the value into quotes." % (name, _shown(option, value))
-    elif name != _COMMAND:
+    elif name not in _FREE_TEXTS:
         yield from _line(name, option, value)
 
 

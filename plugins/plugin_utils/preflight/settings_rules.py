@@ -46,9 +46,9 @@ ENVIRONMENT_RULES = {
 }
 VERSION, VERSION_KNOWN = rule("settings.version")(_given), rule("settings.schema", WARNING)(_given)
 
-# Values that this collection requires. It tests each operation by writing rows without a password.
+# Values that this collection requires.
 _FIXED: Mapping[str, Mapping[str, object]] = {
-    "horaedb": {"cluster_deployment.mode": "WithMeta", "server.auth.enable": False},
+    "horaedb": {"cluster_deployment.mode": "WithMeta"},
     "horaemeta": {"enable-embed-etcd": True},
 }
 

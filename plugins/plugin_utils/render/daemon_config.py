@@ -20,6 +20,8 @@ LEASE = "3s"
 META_TIMEOUT = "2s"
 # With a TTL of 15 s, a node that takes back its own lock shortly before the end panics (measured). Planned restarts take far less than 30 s.
 LOCK_TTL = 30
+# The file with horaedb_users, in the directory of the generation. The path is relative, because the name of a generation is a digest of its files.
+USERS_FILE = "users.csv"
 
 
 def _file(daemon: str, process: Union[Member, Node], derived: Mapping[str, Any]) -> Tree:
@@ -87,7 +89,8 @@ def horaedb_config(
         "cluster_deployment.etcd_client.shard_lock_lease_ttl_sec": node.lock_ttl,
         "cluster_deployment.etcd_client.enable_shard_lock_fast_reacquire": True,
     }
-    return merge(_file("horaedb", node, derived), settings)
+    auth = {"server": {"auth": {"enable": True, "auth_type": "file", "source": USERS_FILE}}} if node.users_file == USERS_FILE else {}
+    return merge(merge(_file("horaedb", node, derived), auth), settings)
 
 
 def settings_of(daemon: str, values: Mapping[str, Any]) -> List[Any]:

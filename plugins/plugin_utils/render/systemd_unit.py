@@ -62,6 +62,7 @@ def service_unit(
     private_users: bool = True,
     extra: Optional[Mapping[str, str]] = None,
     container: Optional[Mapping[str, Any]] = None,
+    directory: str = "",
 ) -> str:
     """Return the text of a unit for the module `daemon`, which replaces @dir@, @generation@ and @image@.
 
@@ -69,11 +70,11 @@ def service_unit(
     stderr, which contain secrets and must not reach the journal. `extra`: additional [Service] lines. They override the others, and
     the host's systemd must know them.
     `container`: `engine`, `name`, the names of the variables in `environment`, and additional `options` of the engine. The command then
-    runs inside the image, started by the engine's client, which needs root and provides the sandbox.
+    runs inside the image, started by the engine's client, which needs root and provides the sandbox. `directory`: the working directory.
     """
     wanted = "network-online.target"
     identity = ["User=%s" % user, "Group=%s" % group]
-    start = ["ExecStart=%s" % command]
+    start = [*(["WorkingDirectory=" + directory] if directory else []), "ExecStart=%s" % command]
     confinement = [*SANDBOX, "PrivateUsers=%s" % ("yes" if private_users else "no")]
     if writable:
         confinement.append("ReadWritePaths=%s" % " ".join(writable))
@@ -81,7 +82,8 @@ def service_unit(
         engine = service_container.engine_of(container["engine"])
         # With Requires instead of Wants, a restart of docker would leave the service stopped.
         wanted = " ".join([wanted, *engine.services])
-        variables, options = container.get("environment") or (), container.get("options") or ()
+        variables = container.get("environment") or ()
+        options = [*(["--workdir=" + directory] if directory else []), *(container.get("options") or ())]
         identity, confinement = [], ["UMask=0027"]
         start = service_container.service_lines(engine, container["name"], user, group, command, writable, variables, limit_nofile, options)
     unit: List[str] = [

@@ -165,6 +165,7 @@ TABLE: Mapping[str, Sequence[Union[Variable, Derived]]] = {
         # A key in these variables has the class of its own variable, if there is one.
         Variable("horaedb_settings", ROLLS),
         Variable("horaedb_environment", ROLLS),
+        Variable("horaedb_users", ROLLS),
         Variable("horaedb_log_dir", ROLLS),
         Variable("horaedb_config_dir", ROLLS),
         Variable("horaedb_install_dir", ROLLS),

@@ -60,11 +60,16 @@ class StatusFinding:
 
 
 def document(
-    topology: Topology, info: Mapping[str, Any], looks: Mapping[str, Optional[HostLook]], now: datetime, drift: Optional[Sequence[SiteChange]] = None
+    topology: Topology,
+    info: Mapping[str, Any],
+    looks: Mapping[str, Optional[HostLook]],
+    now: datetime,
+    drift: Optional[Sequence[SiteChange]] = None,
+    open_ports: Sequence[StatusFinding] = (),
 ) -> dict[str, Any]:
     """Return the document in JSON types. info: the result of cluster_info. looks: the checked inventory hosts, None if unreachable.
 
-    drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory.
+    drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory. open_ports: see open_ports.py.
     """
     observed = Observation.from_dict(info["observation"])
     overview = summary(topology, observed)
@@ -79,12 +84,14 @@ def document(
         *_moves(topology, observed, bool(schedule.get("frozen"))),
         *_hosts(looks),
         *_drift(drift or ()),
+        *open_ports,
         *_snapshots(info.get("snapshot"), observed.leader is not None, now),
     ]
     return {
         "schema": SCHEMA,
         "at": journal.text_of(now),
         **{name: overview[name] for name in ("cluster", "topology_type", "healthy", "simulator", "leader", "shard_total", "cures", "endpoint")},
+        "needs_login": any(node.users_file for node in topology.nodes),
         "view_known": observed.cluster is not None and observed.cluster.view is not None,
         "members": [_member(topology, observed, looks, host, member) for host, member in overview["members"].items()],
         "nodes": [_node(topology, observed, looks, host, node) for host, node in overview["nodes"].items()],
@@ -190,7 +197,7 @@ def _hosts(looks: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
             if service.restarts >= MANY_RESTARTS and (service.uptime_seconds or 0) < RECOVERED_SECONDS:
                 what = "systemd has restarted %s %d times, most recently within the last hour" % (unit, service.restarts)
                 yield StatusFinding(WARNING, host, what, "Check its log on that host.", "restarts")
-            if not service.active and unit in ("horaedb-meta-proxy", "horaedb-shard-keeper"):
+            if not service.active and unit in ("horaedb-meta-proxy", "horaedb-shard-keeper", "horaedb-https"):
                 yield StatusFinding(
                     WARNING, host, "%s isn't running" % unit, "Run horaedb.cluster.site, which starts it unless the inventory disables it.", "stopped"
                 )

@@ -15,7 +15,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import r
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import host_state
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_look, site_plan
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_look, open_ports, site_plan
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document import StatusFinding
 
 
 @dataclass(frozen=True)
@@ -28,6 +29,7 @@ class HostAnswers:
     in_use: Topology
     looks: Mapping[str, Optional[host_look.HostLook]]
     drift: Optional[Sequence[site_plan.SiteChange]]
+    open_ports: Sequence[StatusFinding]
 
 
 def _output(answer: Mapping[str, Any]) -> str:
@@ -49,4 +51,5 @@ def collect_answers(topology: Topology, hostvars: Mapping[str, Any], expected: C
         host_state.with_former_places(topology, {host: host_state.runs_of(text) for host, text in answers.items()}),
         {host: host_look.parse(answers[host]) if host in answers else None for host in topology.hosts if host in expected},
         site_plan.changes(foreseen) if compared else None,
+        open_ports.findings(topology, {host: host_state.access_of(text) for host, text in answers.items()}, known),
     )

@@ -41,7 +41,7 @@ for path in %(paths)s; do
   echo "disk=$path ${numbers##*
 }"
 done"""
-MEMBER_UNITS, NODE_UNITS = ("horaemeta", "horaedb-shard-keeper"), ("horaedb", "horaedb-meta-proxy")
+MEMBER_UNITS, NODE_UNITS = ("horaemeta", "horaedb-shard-keeper"), ("horaedb", "horaedb-meta-proxy", "horaedb-https")
 UNITS = (*MEMBER_UNITS, *NODE_UNITS)
 # A path, and its line of df: file system, size, used, available, capacity, mount point.
 _DISK = re.compile(r"(?P<path>.+?) +\S+ +(?P<total>\d+) +\d+ +(?P<free>\d+) +\S+ +/")

@@ -19,7 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_survey
 Tried = Mapping[str, Mapping[str, Any]]
 
 
-def findings(surveys: Mapping[str, HostSurvey], tried: Tried) -> list[StatusFinding]:
+def findings(surveys: Mapping[str, HostSurvey], tried: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[StatusFinding]:
     """Return the findings, errors first. Equal findings of several hosts are combined, and `host` names all of them."""
     hosts: dict[tuple[str, str, str], list[str]] = {}
     for one in host_survey.findings(surveys):
@@ -29,13 +29,13 @@ def findings(surveys: Mapping[str, HostSurvey], tried: Tried) -> list[StatusFind
         target = ", ".join(fault.hosts)
         # The sentence names the source hosts too, so the table would not add the target by itself.
         problems.append(StatusFinding(fault.severity, target, "%s: %s" % (target, fault.what.rstrip(".")), fault.change))
-    return sorted(problems, key=lambda one: one.severity != ERROR)
+    return sorted([*problems, *open_ports], key=lambda one: one.severity != ERROR)
 
 
-def lines(surveys: Mapping[str, HostSurvey], tried: Tried) -> list[str]:
+def lines(surveys: Mapping[str, HostSurvey], tried: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[str]:
     head = ("host", "clock", "memory", "available", "swap", "directory", "which is", "free", "one write")
     rows = [head, *(row for item in surveys.items() for row in _host(*item))]
-    problems = findings(surveys, tried)
+    problems = findings(surveys, tried, open_ports)
     all_of_them, failed = sum(one["tried"] for one in tried.values()), sum(len(one["unreached"]) for one in tried.values())
     text = [*table.columns(rows), "", *table.columns([*_matrix(tried)]), "", "%d of %d connections work" % (all_of_them - failed, all_of_them)]
     return text + [table.finding_line(vars(one)) for one in problems]

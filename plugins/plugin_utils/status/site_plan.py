@@ -12,6 +12,8 @@ from typing import Any
 
 # Inventory host -> daemon -> result in check mode.
 Foreseen = Mapping[str, Mapping[str, Mapping[str, Any]]]
+# Registered result -> its change in the plan.
+OTHER_STEPS = {"access_firewall": "change the firewall rules", "access_selinux": "change the settings of SELinux", "meta_proxy_https": "change the HTTPS proxy"}
 
 
 @dataclass(frozen=True)
@@ -35,9 +37,13 @@ def changes(results: Foreseen) -> list[SiteChange]:
     return planned
 
 
-def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int]) -> list[str]:
-    """Return the plan as text. members, nodes: hosts to restart, in this order. lost: forgotten shards."""
-    hosts: dict[str, list[str]] = {}
+def is_pending(result: Mapping[str, Any]) -> bool:
+    return bool(result.get("changed") or result.get("has_former_rules"))
+
+
+def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int], others: Mapping[str, list[str]]) -> list[str]:
+    """Return the plan as text. members, nodes: hosts to restart, in this order. lost: forgotten shards. others: the hosts of OTHER_STEPS."""
+    hosts = {step: named for step, named in others.items() if named}
     for one in changes(results):
         hosts.setdefault("%s %s" % (one.what, one.daemon), []).append(one.host)
     text = ["%s on %s" % (what, ", ".join(named)) for what, named in hosts.items()]

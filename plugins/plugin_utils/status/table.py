@@ -45,7 +45,7 @@ def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
     if document["snapshot"]:
         snapshot = TakenSnapshot(**document["snapshot"])
         text.append("last snapshot of the metadata: %s ago, on %s" % (snapshot.age(now), snapshot.host))
-    return text + (["query:  %s" % query(document["endpoint"])] if document["endpoint"] else [])
+    return text + (["query:  %s" % query(document["endpoint"], document.get("needs_login", False))] if document["endpoint"] else [])
 
 
 def about(document: Mapping[str, Any]) -> str:

@@ -42,6 +42,8 @@ horaedb_wal:
 horaedb_settings: {}
 # Environment variables of the process. They OVERRIDE the configuration file. Preflight checks them.
 horaedb_environment: {}
+# Name and password of each user, from a vault. With at least one user, HoraeDB requires a login for HTTP and gRPC.
+horaedb_users: {}
 
 horaedb_data_dir: /var/lib/horaedb
 horaedb_log_dir: /var/log/horaedb

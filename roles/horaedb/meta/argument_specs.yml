@@ -128,6 +128,12 @@ argument_specs:
         type: dict
         default: {}
         description: Environment variables of the process, as name to text. They override the configuration file. Preflight validates the resulting values.
+      horaedb_users:
+        type: dict
+        default: {}
+        description:
+          - Name of each user to its password, or to a dictionary with the key C(password). Keep the passwords in a vault.
+          - With at least one user, HoraeDB requires a login for HTTP and gRPC. All data nodes need the same users. See docs/security.md.
       horaedb_data_dir:
         type: path
         default: /var/lib/horaedb

@@ -12,11 +12,7 @@
     binary: "{{ __horaedb_parts.binary if horaedb_install_method == 'binary' else omit }}"
     image: "{{ __horaedb_parts.image if horaedb_install_method != 'binary' else omit }}"
     product: HoraeDB
-    configs:
-      - name: horaedb.toml
-        content: >-
-          {{ lookup('horaedb.cluster.run', 'topology') | horaedb.cluster.horaedb_config(inventory_hostname, horaedb_settings, horaedb_object_store, horaedb_wal)
-             | horaedb.cluster.to_toml }}
+    configs: "{{ [__horaedb_parts.config] + lookup('horaedb.cluster.run', 'users_configs') }}"
     environment: "{{ horaedb_environment }}"
     unit: "{{ __horaedb_parts.unit | horaedb.cluster.service_unit }}"
     files: "{{ __horaedb_parts.files | horaedb.cluster.host_files }}"
@@ -36,6 +32,11 @@
   register: horaedb_result
   vars:
     __horaedb_parts:
+      config:
+        name: horaedb.toml
+        content: >-
+          {{ lookup('horaedb.cluster.run', 'topology') | horaedb.cluster.horaedb_config(inventory_hostname, horaedb_settings, horaedb_object_store, horaedb_wal)
+             | horaedb.cluster.to_toml }}
       binary:
         name: horaedb-server
         src: "{{ horaedb_binary }}"
@@ -61,6 +62,7 @@
         group: "{{ horaedb_user }}"
         command: "{{ '@dir@/horaedb-server' if horaedb_install_method == 'binary' else horaedb_image_binary }} --config @dir@/horaedb.toml"
         writable: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+        directory: "{{ '@dir@' if horaedb_users else '' }}"
         log: *log
         stop_timeout: "{{ horaedb_stop_timeout | int }}"
         limit_nofile: "{{ horaedb_limit_nofile | int }}"

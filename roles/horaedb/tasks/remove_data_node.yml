@@ -8,6 +8,10 @@
 - name: Remove the proxy
   ansible.builtin.include_role: {name: horaedb.cluster.meta_proxy, tasks_from: remove}
 
+- name: Remove the firewall rules
+  ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: remove}
+  when: "'horaedb_with_access_rules' in group_names and 'horaemeta' not in group_names"
+
 - name: Record the end of its downtime
   horaedb.cluster.node_downtime: {topology: "{{ lookup('horaedb.cluster.run', 'topology') }}", host: "{{ inventory_hostname }}", state: ended}
 

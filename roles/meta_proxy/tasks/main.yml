@@ -6,3 +6,7 @@
 
 - name: Converge the proxy
   ansible.builtin.import_tasks: converge.yml
+
+- name: Converge the HTTPS proxy
+  ansible.builtin.include_tasks: https.yml
+  when: inventory_hostname in preflight_result.access.https | default([])

@@ -13,3 +13,7 @@
     operation_data_paths: ["{{ meta_proxy_log_dir | normpath }}"]
     operation_data_user: "{{ meta_proxy_user }}"
     operation_kept: "{{ meta_proxy_result.kept | default([]) }}"
+
+- name: Remove the HTTPS proxy
+  ansible.builtin.include_tasks: remove_https.yml
+  when: inventory_hostname in preflight_result.access.https | default([])

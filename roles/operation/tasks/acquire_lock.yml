@@ -6,6 +6,7 @@
     state: begun
     topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
   register: operation_acquired_lock
+  delegate_to: "{{ lookup('horaedb.cluster.run', 'admitted_host') or omit }}"
   run_once: true
   any_errors_fatal: true
   # The lock doesn't count as a change.

@@ -14,6 +14,7 @@
     timeout: "{{ operation_timeout }}"
     stable: "{{ 1 if operation_prove and lookup('horaedb.cluster.run', 'is_unchanged') else omit }}"
     prove: "{{ operation_prove }}"
+    login: "{{ lookup('horaedb.cluster.run', 'login') if operation_prove else omit }}"
     record: "{{ operation_prove }}"
     operation: "{{ preflight_result.operation if operation_prove and not operation_goes_on else omit }}"
     now: "{{ lookup('horaedb.cluster.run', 'now') }}"

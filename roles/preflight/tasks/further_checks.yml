@@ -9,6 +9,15 @@
   ansible.builtin.include_tasks: validate_storage.yml
   when: preflight_result.remote | length > 0 and not (preflight_repair or preflight_only_stops or preflight_restore)
 
+- name: Read the operator's file of users
+  ansible.builtin.include_tasks: read_users_files.yml
+  when: preflight_result.access.users_file
+
+- name: Select the hosts for firewall, SELinux and HTTPS
+  ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_with_access_rules}
+  loop: "{{ ansible_play_hosts_all if preflight_result.access.values() is any else [] }}"
+  changed_when: false
+
 # horaedb_repair=false disables the repair, except in horaedb.cluster.repair.
 - name: Select the host that repairs forgotten shards
   ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_to_plan_repair}

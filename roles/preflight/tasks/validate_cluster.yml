@@ -1,5 +1,5 @@
 ---
-# __preflight_tested has the results of further checks: `hosts`, `storage` or `connections`.
+# __preflight_tested has the results of further checks: `hosts`, `storage`, `connections` or `users_files`.
 - name: Acquire the operation lock
   # An include, because a skipped task would overwrite its earlier result.
   ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: acquire_lock}
@@ -16,6 +16,7 @@
     seen_again: "{{ __preflight_tested.hosts | default({}) | list }}"
     storage: "{{ __preflight_tested.storage | default({}) }}"
     connections: "{{ __preflight_tested.connections | default({}) }}"
+    users_files: "{{ __preflight_tested.users_files | default({}) }}"
     downtimes: "{{ preflight_downtimes }}"
     repair: "{{ preflight_repair }}"
     restore: "{{ preflight_restore }}"
@@ -23,5 +24,6 @@
     replaced: "{{ preflight_replaced }}"
     moved: "{{ preflight_moved }}"
   register: preflight_result
+  delegate_to: "{{ lookup('horaedb.cluster.run', 'admitted_host') or omit }}"
   run_once: true
   any_errors_fatal: true

@@ -543,6 +543,14 @@ def test_a_change_of_nothing_but_a_secret_is_still_shown_as_one(host: FakeHost) 
     assert entry["before"] != entry["after"] and "canary" not in json.dumps(entry)
 
 
+def test_the_diff_of_a_secret_file_has_no_content(host: FakeHost) -> None:
+    for password in ("canary1", "canary2"):
+        wanted = options(state="restarted")
+        wanted["configs"].append({"name": "users.csv", "content": "app,%s\n" % password, "secret": True})
+        result = converge(host, wanted, with_diff=True)
+        assert "/opt/tiny/current/users.csv" in json.dumps(result["diff"]) and "canary" not in json.dumps(result)
+
+
 def test_another_password_of_a_proxy_is_a_change_that_nobody_reads(host: FakeHost) -> None:
     """Breaks when --check --diff prints the password in a proxy's URL, or when files are compared by their masked texts."""
     first, second = (options(environment={"HTTPS_PROXY": "http://tiny:%s@proxy:3128" % word}) for word in ("canary1", "canary2"))

@@ -291,11 +291,6 @@ _ROWS = [
         settings("analytic.remote_engine_client", {"max_retry": 7}),
         [("settings.unused", "horaedb_settings.analytic.remote_engine_client")],
     ),
-    (
-        "passwords, without which no row can be written to prove anything",
-        settings("server.auth", {"enable": True, "auth_type": "file", "source": "/etc/horaedb/users"}),
-        [("settings.value", "horaedb_settings.server.auth.enable")],
-    ),
     ("HoraeMeta's key with an underscore", meta_settings("lease_sec", 10), [("settings.unknown", "horaemeta_settings.lease_sec")]),
     ("HoraeMeta's lease in words", meta_settings("lease-sec", "10s"), [("settings.value", "horaemeta_settings['lease-sec']")]),
     ("HoraeMeta's key in a table", meta_settings("flow-limiter.limits", 1), [("settings.unknown", "horaemeta_settings['flow-limiter'].limits")]),

@@ -1,0 +1,15 @@
+---
+# Users, the firewall and HTTPS, beside ufw and firewalld. `spare` is a client, a stranger, and later a member. The test deploys the cluster.
+platforms:
+  - {name: meta1, groups: [horaemeta]}
+  - {name: meta2, groups: [horaemeta]}
+  - {name: meta3, groups: [horaemeta]}
+  - {name: db1, groups: [horaedb]}
+  - {name: db2, groups: [horaedb]}
+  - {name: spare}
+scenario:
+  test_sequence:
+    - destroy
+    - create
+    - verify
+    - destroy

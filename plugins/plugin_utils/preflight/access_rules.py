@@ -1,0 +1,202 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""Rules for users, the firewall and TLS. No finding contains a password or a key."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, named, rule
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import users
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, PROTOCOLS, Access
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import certificates
+
+# The variables that the rules read, with their defaults.
+VARIABLES: Mapping[str, Any] = {
+    **DEFAULTS,
+    **dict.fromkeys(("horaedb_users", "horaedb_settings", "horaedb_engine_options", "horaemeta_engine_options", "ansible_port")),
+}
+_CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
+_NETWORK_OPTION = re.compile(r"(-p|-P|--publish|--net)")
+
+
+@dataclass(frozen=True)
+class HostAccess:
+    """The argument of the rules for one host. values: its VARIABLES."""
+
+    topology: Topology
+    host: str
+    values: Mapping[str, Any]
+
+    @property
+    def access(self) -> Access:
+        return Access.from_variables(self.values)
+
+
+def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> list[Finding]:
+    """values: inventory host -> its VARIABLES."""
+    findings = users_differ({node.host: values[node.host]["horaedb_users"] for node in topology.nodes})
+    for host in topology.hosts:
+        rules = [wrong_source, ssh_port, container_network, balancer]
+        if topology.node(host):
+            rules += [wrong_user, users_twice, plain_passwords, unused_clients, wrong_protocol, wrong_certificate, certificate_expires, tls_port]
+        findings += [finding for judge in rules for finding in judge(HostAccess(topology, host, values[host]))]
+    return findings
+
+
+@rule("users.value")
+def wrong_user(subject: HostAccess) -> Faults:
+    for name, password in users.passwords(subject.values["horaedb_users"]).items():
+        value, variable = subject.values["horaedb_users"][name], "horaedb_users[%r]" % name
+        if not name or re.search("[,:]", name) or _CONTROL_CHARACTER.search(name):
+            reason = "A comma ends the name in HoraeDB's file, and a colon ends it in HTTP's basic authentication."
+            yield (subject.host,), "%r in horaedb_users can't be the name of a user." % name, reason + " Use a text without them."
+        elif isinstance(value, Mapping) and set(value) != {"password"}:
+            yield (subject.host,), "%s is a dictionary, and its only key must be `password`." % variable, "Correct %s." % variable
+        elif not isinstance(password, str) or not password:
+            yield (subject.host,), "the password of %s is empty, or YAML doesn't read it as a text." % variable, "Put the password into quotes."
+        elif _CONTROL_CHARACTER.search(password.rstrip("\r\n")):
+            # The rule value.type reports a line end.
+            what = "the password of %s contains a control character, which HTTP's basic authentication can't carry." % variable
+            yield (subject.host,), what, "Choose another password."
+
+
+@rule("users.differ")
+def users_differ(users_by_host: Mapping[str, Any]) -> Faults:
+    passwords = {host: users.passwords(value) for host, value in users_by_host.items()}
+    first = next(iter(passwords), "")
+    others = [host for host in passwords if passwords[host] != passwords[first]]
+    if others:
+        what = "horaedb_users differs from its value on %s, but data nodes forward requests with the client's password." % first
+        yield others, what, "Set horaedb_users once for all data nodes."
+
+
+@rule("users.twice")
+def users_twice(subject: HostAccess) -> Faults:
+    settings = subject.values["horaedb_settings"]
+    server = settings.get("server") if isinstance(settings, Mapping) else None
+    if subject.values["horaedb_users"] and isinstance(server, Mapping) and "auth" in server:
+        yield (subject.host,), "horaedb_settings.server.auth would override horaedb_users.", "Remove one of the two variables."
+
+
+@rule("users.file")
+def wrong_users_file(topology: Topology, reasons: Mapping[str, str]) -> Faults:
+    """reasons: data node -> why the operator's own file of users can't be used there."""
+    for node in topology.nodes:
+        if reasons.get(node.host):
+            what = "%s can't be the file of users: %s." % (node.users_file, reasons[node.host])
+            yield (node.host,), what, "Correct the file or horaedb_settings.server.auth.source, or use horaedb_users."
+
+
+@rule("users.plain", WARNING)
+def plain_passwords(subject: HostAccess) -> Faults:
+    node, access = subject.topology.node(subject.host), subject.access
+    if node and node.users_file and access.protocols is None and not (access.has_tls and access.firewall):
+        yield (
+            (subject.host,),
+            "clients can send their passwords over plain HTTP.",
+            "Set horaedb_tls_certificate, horaedb_tls_key and horaedb_cluster_firewall for HTTPS, or list http in horaedb_client_protocols to accept this.",
+        )
+
+
+@rule("firewall.source")
+def wrong_source(subject: HostAccess) -> Faults:
+    access = subject.access
+    for variable, sources in (("horaedb_cluster_administrators", access.administrators), ("horaedb_clients", access.clients or [])):
+        for source in sources:
+            if not _is_network(source):
+                what = "%s contains %r, which is not an IP address or the first address of a network with its prefix length." % (variable, source)
+                yield (subject.host,), what, "Write it like 192.0.2.7 or 192.0.2.0/24."
+
+
+def _is_network(text: str) -> bool:
+    try:
+        ipaddress.ip_network(text)
+    except ValueError:
+        return False
+    # Python accepts any text as the scope of an IPv6 address.
+    return "%" not in text
+
+
+@rule("firewall.protocol")
+def wrong_protocol(subject: HostAccess) -> Faults:
+    for protocol in subject.access.protocols or ():
+        if protocol not in PROTOCOLS:
+            yield (subject.host,), "horaedb_client_protocols contains %r." % protocol, "Choose from %s." % ", ".join(PROTOCOLS)
+        elif protocol == "https" and not subject.access.has_tls:
+            yield (subject.host,), "horaedb_client_protocols contains https, but there is no certificate.", "Set horaedb_tls_certificate and horaedb_tls_key."
+
+
+@rule("firewall.unused", WARNING)
+def unused_clients(subject: HostAccess) -> Faults:
+    if subject.access.clients is not None and subject.access.firewall is None:
+        what = "horaedb_clients doesn't keep other hosts out, because horaedb_cluster_firewall isn't set."
+        yield (subject.host,), what, "Set it to true, or to false if another firewall protects the hosts."
+
+
+@rule("firewall.ssh")
+def ssh_port(subject: HostAccess) -> Faults:
+    port = str(subject.values["ansible_port"] or 22)
+    rules = subject.access.firewall_rules(subject.topology, subject.host)
+    if subject.access.firewall and any(port in map(str, firewall_rule["ports"]) for firewall_rule in rules):
+        yield (subject.host,), "a daemon has the port %s of ssh, which the firewall would close." % port, "Change the daemon's port."
+
+
+@rule("firewall.container")
+def container_network(subject: HostAccess) -> Faults:
+    for variable in ("horaemeta_engine_options", "horaedb_engine_options"):
+        options = subject.values[variable] if isinstance(subject.values[variable], list) else []
+        if subject.access.firewall and any(_NETWORK_OPTION.match(str(option)) for option in options):
+            what = "%s publishes ports or selects a network, and packets to a container's own network bypass the firewall." % variable
+            yield (subject.host,), what, "Remove the option, because the daemons use the host's network."
+
+
+@rule("firewall.balancer")
+def balancer(subject: HostAccess) -> Faults:
+    topology, access = subject.topology, subject.access
+    if access.firewall and topology.member(subject.host) and topology.meta_endpoint not in ("proxy", "direct") and not access.administrators:
+        what = "the firewall would block the load balancer in horaedb_meta_endpoint."
+        yield (subject.host,), what, "Add the addresses from which it connects to horaedb_cluster_administrators."
+
+
+@rule("firewall.limit")
+def limited_run(topology: Topology, run_hosts: Mapping[str, bool], is_running: bool) -> Faults:
+    """run_hosts: host of a run with --limit -> whether the firewalls of the other hosts may block it."""
+    excluded = [member.host for member in topology.members if member.host not in run_hosts]
+    if excluded and run_hosts and all(run_hosts.values()) and not is_running:
+        what = "the members don't answer, and their firewalls may not admit this host yet, but --limit excludes %s." % named(excluded)
+        yield tuple(run_hosts), what, "Run horaedb.cluster.site or horaedb.cluster.move without --limit."
+
+
+@rule("tls.certificate")
+def wrong_certificate(subject: HostAccess) -> Faults:
+    certificate, key = subject.values["horaedb_tls_certificate"], subject.values["horaedb_tls_key"]
+    problem = certificates.problem(str(certificate), str(key)) if certificate or key else ""
+    if problem:
+        yield (subject.host,), problem, "Both variables contain PEM texts, such as \"{{ lookup('file', 'tls/db.crt') }}\"."
+
+
+@rule("tls.expiry", WARNING)
+def certificate_expires(subject: HostAccess) -> Faults:
+    """A warning even after the expiry, because a refusal would also prevent repairs."""
+    end = certificates.near_end(str(subject.values["horaedb_tls_certificate"])) if subject.access.has_tls else ""
+    if end:
+        yield (subject.host,), "the certificate is valid only until %s." % end, "Renew horaedb_tls_certificate and run horaedb.cluster.site."
+
+
+@rule("tls.port")
+def tls_port(subject: HostAccess) -> Faults:
+    topology, access = subject.topology, subject.access
+    ports = {name: port for daemon in (topology.member(subject.host), topology.node(subject.host)) if daemon for name, port in daemon.ports.items()}
+    users_of_port = [name for name, port in {**ports, "meta_proxy_port": topology.proxy_port}.items() if port == access.tls_port]
+    if access.has_tls and not 1024 <= access.tls_port <= 65535:
+        yield (subject.host,), "horaedb_tls_port is %d, but the proxy doesn't run as root." % access.tls_port, "Choose a port from 1024 to 65535."
+    elif access.has_tls and users_of_port:
+        yield (subject.host,), "horaedb_tls_port and %s are both %d." % (users_of_port[0], access.tls_port), "Change one of them."

@@ -1,0 +1,30 @@
+# Copyright (c) 2026, the horaedb.cluster authors
+# Apache License 2.0, or at your choice GNU General Public License v3.0+
+# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+"""Install a package of the host's distribution from an action plugin."""
+
+from __future__ import annotations
+
+from typing import Any
+
+
+def install_package(action: Any, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """Return the result of Ansible's module `package`. Update the package lists only after a failure, because an offline mirror may not allow it."""
+    result: dict[str, Any] = {}
+    for extra in ({}, {"update_cache": True}):
+        task = action._task.copy()
+        task.args = {"name": name, "state": "present", **extra}
+        package = action._shared_loader_obj.action_loader.get(
+            "ansible.builtin.package",
+            task=task,
+            connection=action._connection,
+            play_context=action._play_context,
+            loader=action._loader,
+            templar=action._templar,
+            shared_loader_obj=action._shared_loader_obj,
+        )
+        result = package.run(task_vars=task_vars)
+        if not result.get("failed"):
+            break
+    return result

@@ -1,0 +1,34 @@
+"""The login of the write-read test, and the host from which preflight reads the cluster."""
+
+from __future__ import annotations
+
+import base64
+
+import pytest
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.access_state import AccessState
+
+
+def state_of(users_file="", hostvars=None, **variables):
+    hostvars = hostvars or {"meta1": {}}
+    run = {"hostvars": hostvars, "groups": {}, "ansible_play_hosts_all": list(hostvars), "ansible_play_hosts": list(hostvars), "inventory_hostname": "meta1"}
+    return AccessState({**run, "preflight_result": {"topology": {"nodes": [{"host": "db1", "users_file": users_file}]}}, **variables}, lambda value: value)
+
+
+def test_a_member_logs_in_with_the_users_of_the_data_nodes():
+    hostvars = {"meta1": {}, "db1": {"horaedb_users": {"app": {"password": "canary"}}}}
+    assert state_of("users.csv", hostvars).login() == {"username": "app", "password": "canary"}
+    assert state_of("", hostvars).login() == {}
+
+
+def test_the_operators_own_file_provides_the_login_and_is_the_same_everywhere():
+    contents = {"db1": None, "db2": b"app,canary\n", "db3": b"app,other\n", "db4": b"app,canary\r\n"}
+    results = [{"item": {"host": host}, **({"content": base64.b64encode(text).decode()} if text else {})} for host, text in contents.items()]
+    state = state_of("/etc/users", __preflight_users_files={"results": [*results, {"item": {"host": "db5"}, "unreachable": True}]})
+    assert state.login() == {"username": "app", "password": "canary"}
+    assert set(state.users_file_problems()) == {"db1", "db3"}
+
+
+@pytest.mark.parametrize(("admitted", "expected"), [([], ""), (["meta1", "meta2"], ""), (["meta2"], "meta2")])
+def test_a_new_host_doesnt_read_the_cluster_through_closed_firewalls(admitted, expected):
+    hostvars = {host: {"preflight_host": {"state": {"access": ["admitted"] if host in admitted else []}}} for host in ("meta1", "meta2")}
+    assert state_of(hostvars=hostvars).admitted_host() == expected
