@@ -21,7 +21,7 @@ lint unit browser sanity build contract hosts: ## run one stage of the tests: li
 molecule: ## all Molecule scenarios, or one: make molecule SCENARIO=standalone
 	$(LAB) test $(if $(SCENARIO),--scenario $(SCENARIO),molecule)
 
-bench: ## compare deployment times with other tools, and update docs/performance.md
+bench: ## compare deployment times with other tools, and update docs/measurements.md
 	$(LAB) tool python -m bench
 
 docs: ## the reference of modules and roles, into build/docs

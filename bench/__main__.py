@@ -1,4 +1,4 @@
-"""`make bench`: every tool deploys the same cluster on the same hosts, in turn. The results go into docs/performance.md and its figure.
+"""`make bench`: every tool deploys the same cluster on the same hosts, in turn. The results go into docs/measurements.md and its figure.
 With BENCH_PROMETHEUS, a folder of collections with prometheus.prometheus, its role node_exporter is compared too.
 """
 
@@ -95,7 +95,7 @@ def main() -> None:
     finally:
         Field.close()
     run([str(tools / "python"), str(HERE / "plot.py"), str(results), str(ROOT / "docs" / "performance.svg")])
-    report.write(records, ROOT / "docs" / "performance.md")
+    report.write(records, ROOT / "docs" / "measurements.md")
 
 
 if __name__ == "__main__":

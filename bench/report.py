@@ -1,4 +1,4 @@
-"""Write the results as tables into docs/performance.md."""
+"""Write the results as tables into docs/measurements.md."""
 
 from __future__ import annotations
 

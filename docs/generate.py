@@ -25,7 +25,7 @@ How an existing cluster applies a new value:
 
 - *rolls*: `site.yml` applies it and restarts one host at a time if necessary.
 - *moves*: data is stored there, or other hosts identify the daemon by it. `site.yml` refuses the change, and `move.yml`
-  [applies it](../../docs/operations.md#moving-data-users-and-addresses).
+  [applies it](../../docs/changes.md#moving-data-users-and-addresses).
 - *never*: the value can't change after the first deployment.
 """
 
@@ -85,7 +85,7 @@ def inputs() -> str:
         "# Inputs of the playbooks",
         "",
         "Variables for `-e` on the command line or for the inventory. All other variables are options of the roles, described in their README.md.",
-        "Misspelt names and values of a wrong type are refused before any host is touched ([topology.md](topology.md#values-and-the-inventory)).",
+        "Misspelt names and values of a wrong type are refused before any host is touched ([rules](rules.md#values-and-the-inventory)).",
         "status.yml, report.yml, support.yml and adopt.yml only read, and ignore wrong values that they don't use.",
         "",
         "| variable | type | |",

@@ -14,41 +14,33 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.keys import
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import ADDED, written  # noqa: E402
 
 INTRO = """\
-# Configuration: every key
+# Configuration keys
 
-The configuration of each daemon is one TOML file, and the collection writes it whole: what it derives from the inventory, and over that what you set,
-key by key, as in the file:
+The collection writes each daemon's whole TOML file. Your settings override the values that it derives from the inventory, and `null` removes a key:
 
-    horaedb_settings:
-      logger: {level: warn}
-      analytic:
-        storage: {mem_cache_capacity: 2GiB}
-    horaemeta_settings:
-      lease-sec: 10
+```yaml
+horaedb_settings:
+  logger: {level: warn}
+  analytic:
+    storage: {mem_cache_capacity: 2GiB}
+horaemeta_settings:
+  lease-sec: 10
+```
 
-`horaedb_object_store` and `horaedb_wal` are the tables `[analytic.storage.object_store]` and `[analytic.wal]`. null removes a key that the
-collection derives. `horaedb_environment` and `horaemeta_environment` win over
-the file, in the daemons and in preflight.
+`horaedb_object_store` and `horaedb_wal` are the tables `[analytic.storage.object_store]` and `[analytic.wal]`. `horaedb_environment` and
+`horaemeta_environment` override the file.
 
-Preflight checks these values against the tables below ([rules](topology.md)), for the versions in
-`horaedb_version` and `horaemeta_version`. To check another
-file, such as one of upstream's samples:
-
-    ansible localhost -m horaedb.cluster.config_check -a 'daemon=horaedb path=/etc/horaedb/horaedb.toml'
-
-Playbook `adopt.yml` does that for hosts on which the daemons were installed by hand, and prints the inventory variables that make the same files; it
-changes nothing.
+[Preflight](rules.md) compares these values with the keys of `horaedb_version` and `horaemeta_version`. The module `horaedb.cluster.config_check` checks any
+other file.
 
 How to read the tables:
 
-- *duration*: always a text, units `d h m s ms` in small letters, each once and in this order, as `1h30m`. *size*: a number of bytes, or a text with
-  `B`, `K`, `KB` or `KiB`, `M`, `G`, `T`, `P`; all are powers of 1024, and capitals count.
-- Change: every change of a file needs a restart, which the roll does. *creation*: it counts only for what is made afterwards, the cluster, a table, a
-  cache or a topic. *never*: not while there are data, or only by `move.yml`. That takes local data directories, addresses, the gRPC port and the peer
-  port along ([operations.md](operations.md#moving-data-users-and-addresses)). The tables of object store and WAL are marked as a whole: their passwords and
-  time limits can be changed like other keys.
-- A key marked *required* has to be written once its table is there. Variables in the last column are what the collection takes the value from, when
-  the key isn't set in `*_settings`.
+- A *duration* is a text such as `1h30m`, with the units `d h m s ms` in this order. A *size* is a number of bytes, or a text with `B`, `K`, `KB`, `KiB`, `M`,
+  `G`, `T` or `P`, all powers of 1024. Letter case matters in both.
+- Every change needs a restart, which `site.yml` does. *creation* marks a key that only affects clusters, tables, caches or topics that are created afterwards.
+- *never* marks a key that can't change while there is data, or only with [`move.yml`](changes.md#moving-data-users-and-addresses). Passwords and time limits of
+  the object store and the WAL can change.
+- A *required* key must be set if its table exists. The last column has the variable that provides the value.
 """
 
 

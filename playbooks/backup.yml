@@ -14,6 +14,7 @@
     - name: Validate the inventory
       horaedb.cluster.topology_check:
         live: false
+        brief: true
         variables: true
         states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') }}"
         configurations: true

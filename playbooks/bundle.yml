@@ -1,5 +1,5 @@
 ---
-# Packs the collection, Ansible, both programs and their checksums into one archive for a site without a network: docs/artifacts.md
+# Packs the collection, Ansible, both programs and their checksums into one archive for a site without a network: docs/programs.md
 - name: Create the bundle
   hosts: localhost
   connection: local

@@ -8,6 +8,7 @@
   gather_facts: false
   any_errors_fatal: true
   check_mode: true
+  vars: {__preflight_brief: true}
   tasks:
     - name: Run preflight
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: validate}

@@ -7,6 +7,7 @@
   hosts: horaemeta:horaedb
   gather_facts: false
   vars:
+    __preflight_brief: true
     __preflight_report: >-
       {{ ansible_play_hosts | horaedb.cluster.preflight_report(hostvars, '__preflight_survey', lookup('horaedb.cluster.run', 'connections')) }}
   tasks:

@@ -10,7 +10,7 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the inventory
-      horaedb.cluster.topology_check: {live: false}
+      horaedb.cluster.topology_check: {live: false, brief: true}
       register: __validated
       run_once: true
 

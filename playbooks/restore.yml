@@ -1,6 +1,6 @@
 ---
 # Restores HoraeMeta's metadata from a snapshot or a member's database, after the permanent loss of the quorum or of all members.
-#   -e horaemeta_restore_from=...    Without it, the playbook lists the available sources. docs/operations.md
+#   -e horaemeta_restore_from=...    Without it, the playbook lists the available sources. docs/backup.md
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_restore: true}

@@ -10,6 +10,7 @@
     - name: Validate the inventory
       horaedb.cluster.topology_check:
         live: false
+        brief: true
         variables: true
       register: preflight_result
       run_once: true

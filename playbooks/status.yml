@@ -1,5 +1,5 @@
 ---
-# Changes nothing. Fails if something is wrong with the cluster: docs/status.md.
+# Changes nothing. Fails if something is wrong with the cluster: docs/monitoring.md.
 - name: Find the hosts of the cluster
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
@@ -9,7 +9,7 @@
   gather_facts: false
   tasks:
     - name: Validate the topology
-      horaedb.cluster.topology_check: {live: false}
+      horaedb.cluster.topology_check: {live: false, brief: true}
       register: preflight_result
       run_once: true
     # Unreachable hosts drop out here, so that the next play reads the cluster from another host.

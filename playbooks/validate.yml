@@ -10,6 +10,7 @@
     - name: Validate the topology, the variables and the programs
       horaedb.cluster.topology_check:
         live: false
+        brief: true
         deploy: true
       register: __validated
       run_once: true

@@ -80,7 +80,7 @@ def put(text: str, first: str, last: str, content: str) -> str:
 def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
     parser.add_argument("folder", type=pathlib.Path, help="build/figures")
-    parser.add_argument("file", type=pathlib.Path, help="docs/operations.md")
+    parser.add_argument("file", type=pathlib.Path, help="docs/measurements.md")
     options = parser.parse_args(arguments)
     try:
         records = load(options.folder)

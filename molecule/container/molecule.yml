@@ -11,6 +11,7 @@ provisioner:
         horaemeta_environment: {HORAE_TEST_PASSWORD: canary-in-the-environment}
         horaedb_environment: {HORAE_TEST_PASSWORD: canary-in-the-environment}
         horaedb_settings: {limiter: {write_block_list: ["key_secret=canary-in-the-file"]}}
+        horaedb_users: {tester: canary-of-the-user}
         horaedb_cluster_registry_username: tester
         horaedb_cluster_registry_password: canary-of-the-registry
 scenario:

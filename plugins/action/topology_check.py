@@ -135,7 +135,12 @@ class ActionModule(ActionBase):
 
         if not whole:
             return argument_specs.input_problems(read, read.play_hosts[:1], "horaedb_cluster_status_")
-        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_rules, assignment_rules, hook_rules, inventory_rules
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
+            access_rules,
+            assignment_rules,
+            hook_rules,
+            inventory_rules,
+        )
 
         names = {host: read.names(host) for host in dict.fromkeys((*members, *nodes))}
         findings = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, members, nodes)

@@ -17,7 +17,7 @@ description:
   - The wheels have the versions that run this task. pip's variables select their source, for example C(PIP_INDEX_URL), or C(PIP_NO_INDEX) with
     C(PIP_FIND_LINKS).
   - Runs on the controller only and connects to no host. The archive doesn't contain your inventories.
-  - docs/artifacts.md describes the installation.
+  - docs/programs.md describes the installation.
 author:
   - the horaedb.cluster authors (@horaedb)
 options:

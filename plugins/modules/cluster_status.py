@@ -84,7 +84,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 status:
-  description: The state as described in docs/status.md and docs/status.schema.json.
+  description: The state as described in docs/monitoring.md and docs/status.schema.json.
   returned: success
   type: dict
 text:

@@ -100,7 +100,7 @@ findings:
   elements: dict
   contains:
     rule:
-      description: Name of the rule, as in docs/topology.md.
+      description: Name of the rule, as in docs/rules.md.
       type: str
     path:
       description: The full key, including its tables, or the name of the environment variable.

@@ -19,7 +19,7 @@ description:
   - OceanBase. Checks that the name in C(param_url) resolves and TCP connects.
   - Local directories. Checks that they can be created, have enough space, and are neither in memory nor on a network file system.
   - Returns the existing ownership mark, objects and HoraeDB topics, which M(horaedb.cluster.topology_check) validates.
-  - docs/storage.md explains every finding and its remedy.
+  - docs/rules.md explains every finding and its remedy.
 author:
   - the horaedb.cluster authors (@horaedb)
 options:

@@ -18,7 +18,7 @@ description:
     C(horaemeta_settings), which overrides the variable.
   - Uses the variables of the roles horaemeta, horaedb and meta_proxy, with the roles' defaults. Every host's variables are evaluated as in a
     task on that host, also for hosts outside of the play and of C(--limit). Addresses come from variables and C(ansible_host), never from facts.
-  - docs/topology.md explains every rule and its reason.
+  - docs/rules.md explains every rule and its reason.
 author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
@@ -261,7 +261,7 @@ findings:
   elements: dict
   contains:
     rule:
-      description: Name of the rule, as in docs/topology.md.
+      description: Name of the rule, as in docs/rules.md.
       type: str
     hosts:
       description: Affected inventory hosts. Empty if the finding concerns the whole cluster.

@@ -29,7 +29,7 @@ RECORD = "HORAE_RECORD"
 
 Story = Callable[["Stage"], Any]
 RECORDS = pytest.StashKey[Records]()
-# About every fiftieth election of real daemons deadlocks the new leader (docs/operations.md), and nothing resolves this here. The results of such a story
+# About every fiftieth election of real daemons deadlocks the new leader (docs/troubleshooting.md), and nothing resolves this here. The results of such a story
 # are useless, so it is repeated, with at most this number of attempts, and listed in the summary. Simulators hang only on request.
 TELLINGS = 3
 RETOLD = pytest.StashKey[List[str]]()

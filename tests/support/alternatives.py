@@ -82,6 +82,7 @@ ALTERNATIVES: Mapping[str, object] = {
     "horaedb_wal_rocksdb_built": True,
     "horaedb_settings": {"logger": {"level": "warn"}},
     "horaedb_environment": {"RUST_BACKTRACE": "full"},
+    "horaedb_users": Elsewhere("the clients need a login", "molecule/access/tests/test_access.py"),
     "horaedb_log_dir": "/srv/log/horaedb",
     "horaedb_config_dir": "/etc/other-horaedb",
     "horaedb_install_dir": "/opt/other-horaedb",

@@ -1,5 +1,5 @@
 ---
-# The controller extracts the binaries from upstream's images with skopeo. For local files, URLs and mirrors see docs/artifacts.md.
+# The controller extracts the binaries from upstream's images with skopeo. For local files, URLs and mirrors see docs/programs.md.
 horaemeta_binary: docker://apache/horaemeta-server:v2.1.0
 horaedb_binary: docker://apache/horaedb-server:v2.1.0
 horaemeta_default_cluster_node_count: 1

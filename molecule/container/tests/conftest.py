@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
-from tests.support import container_image, programs
+from tests.support import container_image, programs, traffic
 from tests.support.cluster import Cluster
 from tests.support.operator import Operator
 from tests.support.rows import Rows
 from tests.support.site import Site
+
+
+@pytest.fixture(scope="session", autouse=True)
+def login() -> Iterator[None]:
+    """The user in molecule.yml. HoraeDB only finds its file of users if the container has the right working directory."""
+    with traffic.logged_in("tester", "canary-of-the-user"):
+        yield
 
 
 @pytest.fixture(scope="session")

@@ -43,7 +43,7 @@ def test_stopped_services_are_started(
     rows.write()
     view, before, leader = cluster.assert_whole(), processes(), cluster.leader()
     follower, successor = (host for host in cluster.members if host != leader)
-    # The planned downtime of docs/operations.md: a new leader never forgets the shards of a node that it has received no heartbeat from.
+    # The planned downtime of docs/changes.md: a new leader never forgets the shards of a node that it has received no heartbeat from.
     on("db2").check_output("systemctl stop horaedb")
     cluster.move_leader(successor)
     on(follower).check_output("systemctl stop horaemeta")

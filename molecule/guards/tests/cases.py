@@ -121,7 +121,7 @@ NO_PACKAGE = Case(
     ["db3", "no-such-package"],
     hosts={"db3": {"meta_proxy_package": "no-such-package", "meta_proxy_executable": "/usr/sbin/no-such-program"}},
 )
-STALE_DATA = Case("data.members-empty", ["meta1, meta2, meta3", "db1", "docs/operations.md"])
+STALE_DATA = Case("data.members-empty", ["meta1, meta2, meta3", "db1", "docs/backup.md"])
 EMPTIED_MEMBER = Case("live.member-empty", ["meta3", "/var/lib/horaemeta/etcd", "horaemeta_replace=meta3"])
 SWAPPED_MEMBER = Case("live.member-identity", ["meta3", "/var/lib/horaemeta", "horaemeta_replace=meta3"])
 RESTORED_ALIVE = Case("run.restore", ["3 of 3"])

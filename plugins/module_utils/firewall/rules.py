@@ -31,7 +31,8 @@ class Rule:
 
     @classmethod
     def from_dict(cls, data: Mapping[str, Any]) -> Rule:
-        return cls(**{name: tuple(sorted(set(value))) if isinstance(value, (list, tuple)) else value for name, value in data.items()})
+        fields: Dict[str, Any] = {name: _union(value, ()) if isinstance(value, (list, tuple)) else value for name, value in data.items()}
+        return cls(**fields)
 
     def including(self, other: Rule) -> Rule:
         return replace(

@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import re
-from typing import Dict, Set, Tuple
+import zlib
+from typing import Iterable, NamedTuple, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.changes import Changes
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.rules import Ruleset, text_of
@@ -15,9 +16,19 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.host impor
 
 UFW = "/usr/sbin/ufw"
 PROFILES = "/etc/ufw/applications.d/horaedb-cluster"
-_PROFILE = "[horaedb-%(name)s]\ntitle=HoraeDB\ndescription=Managed by horaedb.cluster\nports=%(ports)s/tcp\n"
+_PROFILE = "[%s]\ntitle=HoraeDB\ndescription=Managed by horaedb.cluster\nports=%s/tcp\n"
 # ufw stores each rule as a comment: ports, destination, source port, source, profile. Unlike `ufw show added`, it contains the ports.
-_STORED_RULE = re.compile(r"^### tuple ### allow tcp (\S+) \S+ any (\S+) horaedb-(\S+) - in$", re.MULTILINE)
+_STORED_RULE = re.compile(r"^### tuple ### allow tcp (\S+) \S+ any (\S+) (horaedb-[a-z]+-[0-9a-f]{8}) - in$", re.MULTILINE)
+
+
+class UfwRule(NamedTuple):
+    ports: str
+    source: str
+    profile: str
+
+    @property
+    def arguments(self) -> Tuple[str, ...]:
+        return "allow", "from", self.source, "to", "any", "app", self.profile
 
 
 def is_active(host: Host) -> bool:
@@ -25,44 +36,44 @@ def is_active(host: Host) -> bool:
 
 
 def install(changes: Changes, ruleset: Ruleset) -> None:
-    """Add the new rules before the obsolete ones are deleted, so that no connection is blocked in between."""
-    stored = _stored_rules(changes)
-    wanted = {(rule.name, text_of(source)) for rule in ruleset.rules for source in ruleset.sources(rule)}
-    profiles = [_PROFILE % {"name": rule.name, "ports": ",".join(map(str, rule.ports))} for rule in ruleset.rules]
-    # ufw can only delete a rule while its profile exists.
-    names = {rule.name for rule in ruleset.rules}
-    _delete(changes, {rule for rule in stored if rule[0] not in names})
-    changes.write(PROFILES, "\n".join(profiles))
-    for rule in ruleset.rules:
-        if any(name == rule.name and ports != set(rule.ports) for (name, _source), ports in stored.items()):
-            changes.run(UFW, "app", "update", "horaedb-" + rule.name)
-    if wanted != set(stored):
-        changes.diff.append({"before_header": "ufw", "after_header": "ufw", "before": _commands(set(stored)), "after": _commands(wanted)})
-    for name, source in sorted(wanted - set(stored)):
-        changes.run(UFW, *_arguments(name, source))
-    _delete(changes, {rule for rule in set(stored) - wanted if rule[0] in names})
+    """Add the new rules before the former ones are deleted, so that no connection is blocked in between."""
+    stored, wanted = _stored_rules(changes), _wanted_rules(ruleset)
+    if stored != wanted:
+        changes.diff.append({"before_header": "ufw", "after_header": "ufw", "before": _commands(stored), "after": _commands(wanted)})
+        if not changes.check_mode:
+            # ufw can only delete a rule while its profile exists.
+            changes.store(PROFILES, _profiles(stored | wanted))
+    for rule in sorted(wanted - stored):
+        changes.run(UFW, *rule.arguments)
+    for rule in sorted(stored - wanted):
+        changes.run(UFW, "delete", *rule.arguments)
+    changes.write(PROFILES, _profiles(wanted) or None)
 
 
 def remove(changes: Changes) -> None:
-    if changes.read(PROFILES) is not None and changes.host.stat(UFW):
-        _delete(changes, set(_stored_rules(changes)))
-    changes.write(PROFILES, None)
+    if changes.host.stat(UFW):
+        install(changes, Ruleset())
+    else:
+        changes.write(PROFILES, None)
 
 
-def _stored_rules(changes: Changes) -> Dict[Tuple[str, str], Set[int]]:
-    """Return the ports of the collection's rules, by name and source."""
+def _wanted_rules(ruleset: Ruleset) -> Set[UfwRule]:
+    """Other ports get another profile, because ufw needs a reload for a changed profile."""
+    rules = set()
+    for rule in ruleset.rules:
+        ports = ",".join(map(str, rule.ports))
+        rules |= {UfwRule(ports, text_of(source), "horaedb-%s-%08x" % (rule.name, zlib.crc32(ports.encode()))) for source in ruleset.sources(rule)}
+    return rules
+
+
+def _stored_rules(changes: Changes) -> Set[UfwRule]:
     text = "".join(changes.read("/etc/ufw/" + name) or "" for name in ("user.rules", "user6.rules"))
-    return {(name, source): set(map(int, ports.split(","))) for ports, source, name in _STORED_RULE.findall(text)}
+    return {UfwRule(*fields) for fields in _STORED_RULE.findall(text)}
 
 
-def _delete(changes: Changes, rules: Set[Tuple[str, str]]) -> None:
-    for name, source in sorted(rules):
-        changes.run(UFW, "delete", *_arguments(name, source))
+def _profiles(rules: Iterable[UfwRule]) -> str:
+    return "\n".join(_PROFILE % profile for profile in sorted({(rule.profile, rule.ports) for rule in rules}))
 
 
-def _arguments(name: str, source: str) -> Tuple[str, ...]:
-    return "allow", "from", source, "to", "any", "app", "horaedb-" + name
-
-
-def _commands(rules: Set[Tuple[str, str]]) -> str:
-    return "".join("ufw %s\n" % " ".join(_arguments(*rule)) for rule in sorted(rules))
+def _commands(rules: Iterable[UfwRule]) -> str:
+    return "".join("ufw %s  # TCP %s\n" % (" ".join(rule.arguments), rule.ports) for rule in sorted(rules))

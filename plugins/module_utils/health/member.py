@@ -23,7 +23,7 @@ STALLED = "stalled"  # it leads etcd, but not HoraeMeta
 OUTDATED = "outdated"  # it uses an older shard map than its etcd has
 
 # Seconds and requests. A leader answers GET /api/v1/clusters within milliseconds. A leader that deadlocked at its election
-# (docs/operations.md) never does, but still answers /debug/leader at once. Only time distinguishes it from a slow leader.
+# (docs/troubleshooting.md) never does, but still answers /debug/leader at once. Only time distinguishes it from a slow leader.
 ROUTED_TIMEOUT = 1.0
 ROUTED_ASKED = 2
 # Seconds. Elections took 4 to 6 s, and never more than 10 s.

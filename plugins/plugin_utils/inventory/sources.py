@@ -18,6 +18,8 @@ from ansible.utils.path import unfrackpath
 
 # The default inventory may be missing.
 _DEFAULT = "/etc/ansible/hosts"
+# PEM, or a YAML list whose first item is a dictionary. An inventory is never a list.
+_OTHER_FILE = re.compile(rb"^-----BEGIN |\A((---|#.*)?\r?\n)*- +[\w.]+:\s", re.MULTILINE)
 _BYTE_ORDER_MARKS = (b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff")
 
 
@@ -38,7 +40,17 @@ def _files(source: str) -> Iterator[str]:
         return
     for name in sorted(os.listdir(source)):
         if not IGNORED.search(os.fsencode(name)):
-            yield from _files(os.path.join(source, name))
+            yield from itertools.filterfalse(_is_other_file, _files(os.path.join(source, name)))
+
+
+def _is_other_file(path: str) -> bool:
+    """Return True for a task file or a certificate, which operators keep in the inventory's folder. Ansible warns about them, but they have no hosts."""
+    try:
+        with open(path, "rb") as stream:
+            head = stream.read(4096)
+    except OSError:
+        return False
+    return _OTHER_FILE.search(head) is not None
 
 
 def remedy(file: str) -> str:

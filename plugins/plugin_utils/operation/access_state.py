@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Mapping
+from dataclasses import asdict
 from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import access, role_results, users
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results, users
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, Access, advertised_addresses
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.run_state import RunState
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import USERS_FILE
@@ -23,7 +25,7 @@ _BLOCKED = ("no answer", "Connection refused", "No route to host")
 class AccessState(RunState):
     def access(self) -> dict[str, Any]:
         """The fields of the class Access for this host."""
-        return vars(self._access())
+        return asdict(self._access())
 
     def firewall_options(self) -> dict[str, Any]:
         """The options of the module `firewall` for this host."""
@@ -31,7 +33,7 @@ class AccessState(RunState):
         sources = self.by_host("access_sources", "addresses")
         return {
             "rules": wanted.firewall_rules(topology, host),
-            "addresses": {name: [*addresses, *sources.get(name, ())] for name, addresses in access.advertised_addresses(topology).items()},
+            "addresses": {name: [*addresses, *sources.get(name, ())] for name, addresses in advertised_addresses(topology).items()},
             "excluded": [name for name in topology.hosts if name not in sources],
             "own_addresses": sources.get(host, []),
             "table": bool(wanted.firewall),
@@ -84,8 +86,8 @@ class AccessState(RunState):
         results = plain(self.value("__preflight_users_files", {})).get("results", ())
         return {result["item"]["host"]: _parse_slurped(result) for result in results if not result.get("unreachable")}
 
-    def _access(self) -> access.Access:
-        return access.Access.from_variables({name: plain(self.value(name, default)) for name, default in access.DEFAULTS.items()})
+    def _access(self) -> Access:
+        return Access.from_variables({name: plain(self.value(name, default)) for name, default in DEFAULTS.items()})
 
 
 def _parse_slurped(result: Mapping[str, Any]) -> dict[str, str] | str:

@@ -96,7 +96,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_cluster_status_format": {
         "type": "str",
         "choices": ["text", "json"],
-        "description": "status.yml: `json` shows the document of docs/status.md instead of tables.",
+        "description": "status.yml: `json` shows the document of docs/monitoring.md instead of tables.",
     },
     "horaedb_cluster_status_fail": {
         "type": "str",

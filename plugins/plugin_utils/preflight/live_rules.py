@@ -250,7 +250,7 @@ def members_lost(topology: Topology, observed: Observation, states: States) -> F
             hosts,
             "HoraeMeta's data directory is empty, while the data nodes %s hold data. A HoraeMeta that starts from nothing would overwrite it."
             % ", ".join(sorted(n.host for n in holding)),
-            "Restore HoraeMeta with horaedb.cluster.restore (docs/operations.md), which lists the snapshots, or reattach the disk. If you don't need "
+            "Restore HoraeMeta with horaedb.cluster.restore (docs/backup.md), which lists the snapshots, or reattach the disk. If you don't need "
             "the data, delete it on the data nodes first.",
         )
 

@@ -80,6 +80,6 @@ def restore(topology: Topology, observed: Observation, run_hosts: Sequence[str])
         yield (
             (),
             "HoraeMeta has a quorum (%d of %d members), so a restore would undo later changes." % (voting, len(topology.members)),
-            "If a restore was interrupted, run horaedb.cluster.repair. For one member without its disk, see docs/operations.md. To restore an older "
+            "If a restore was interrupted, run horaedb.cluster.repair. For one member without its disk, see docs/scaling.md. To restore an older "
             "state deliberately, stop HoraeMeta on all members first.",
         )

@@ -256,7 +256,7 @@ def members_lost(storage: StorageFacts) -> Faults:
         tuple(member.host for member in storage.topology.members),
         "HoraeMeta's data directories are empty, while this cluster's storage (%s) has %s. A HoraeMeta that starts from nothing would overwrite them."
         % (storage.place, " and ".join(holds)),
-        "Restore HoraeMeta from a snapshot (docs/operations.md). If the data may go, remove the objects below the prefix, with the object %s, "
+        "Restore HoraeMeta from a snapshot (docs/backup.md). If the data may go, remove the objects below the prefix, with the object %s, "
         "and the WAL's topics." % (storage.place + "/" + OWNER),
     )
 

@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Rules that only need the topology model. Pure.
 
-The reasons are measurements of the 2.1.0 daemons, see docs/topology.md.
+The reasons are measurements of the 2.1.0 daemons, see docs/rules.md.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The state of a cluster as one document, for status.yml and for programs. docs/status.md describes its fields."""
+"""The state of a cluster as one document, for status.yml and for programs. docs/monitoring.md describes its fields."""
 
 from __future__ import annotations
 

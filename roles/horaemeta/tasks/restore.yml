@@ -1,6 +1,6 @@
 ---
 # Stops all members of a cluster without a quorum and restores the same metadata on each. Use any_errors_fatal. The members aren't started here, because
-# they must start together. docs/operations.md
+# they must start together. docs/backup.md
 - name: Find sources for the restore
   horaedb.cluster.meta_restore:
     state: listed

@@ -2,6 +2,7 @@
 - name: Read the data directories
   horaedb.cluster.topology_check:
     live: false
+    brief: true
   register: __maintenance_checked
   run_once: true
 

@@ -13,6 +13,7 @@
 - name: Validate the inventory
   horaedb.cluster.topology_check:
     live: false
+    brief: true
     states: "{{ {inventory_hostname: preflight_host.state} }}"
   register: __maintenance_checked
 

@@ -23,7 +23,7 @@
     unit: "{{ https.unit | horaedb.cluster.service_unit }}"
     files: "{{ https.files | horaedb.cluster.host_files }}"
     ports: ["{{ https.access.tls_port }}"]
-    ready: {kind: tcp, host: 127.0.0.1, port: "{{ https.access.tls_port }}"}
+    ready: {kind: tcp, host: "{{ https.local_address }}", port: "{{ https.access.tls_port }}"}
     ready_timeout: "{{ meta_proxy_ready_timeout | int }}"
     log: &log /var/log/horaedb-https/horaedb-https.log
     keep: "{{ meta_proxy_keep_generations | int }}"
@@ -33,6 +33,7 @@
   vars:
     https:
       access: "{{ lookup('horaedb.cluster.run', 'access') }}"
+      local_address: "{{ lookup('horaedb.cluster.run', 'node').bind_addr | regex_replace('^0.0.0.0$', '127.0.0.1') }}"
       line_end: "\n"
       unit:
         description: haproxy with HTTPS in front of HoraeDB

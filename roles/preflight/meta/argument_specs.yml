@@ -6,8 +6,8 @@ argument_specs:
       - Checks every host of the play with one shell command (module C(horaedb.cluster.host_check)), builds the topology from the inventory, validates it and
         compares it with the running cluster (module C(horaedb.cluster.topology_check)).
       - Tests a remote object store or WAL from every data node of the play (module C(horaedb.cluster.storage_check)), and writes this cluster's owner mark into
-        it. docs/storage.md explains every finding.
-      - Changes nothing on the hosts, and reports all findings at once. docs/topology.md explains every rule.
+        it. docs/rules.md explains every finding.
+      - Changes nothing on the hosts, and reports all findings at once. docs/rules.md explains every rule.
       - The roles horaemeta, horaedb, meta_proxy and shard_keeper run it automatically if the play hasn't run it yet.
       - The options of the other roles describe the cluster. Set them in the inventory or in C(vars) of the play, so that every play uses the same values.
       - The result is the variable C(preflight_result) on every host of the play. It has the return values of M(horaedb.cluster.topology_check), such as

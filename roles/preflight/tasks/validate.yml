@@ -4,7 +4,7 @@
   horaedb.cluster.topology_check:
     live: false
     deploy: true
-    brief: "{{ preflight_take_lock }}"
+    brief: "{{ __preflight_brief | default(preflight_take_lock) }}"
     repair: "{{ preflight_repair }}"
   run_once: true
   any_errors_fatal: true
@@ -21,7 +21,7 @@
   horaedb.cluster.topology_check:
     live: false
     deploy: true
-    brief: "{{ preflight_take_lock }}"
+    brief: "{{ __preflight_brief | default(preflight_take_lock) }}"
     states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') }}"
     repair: "{{ preflight_repair }}"
   register: preflight_result

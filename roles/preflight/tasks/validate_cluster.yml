@@ -10,7 +10,7 @@
 - name: Validate the cluster
   horaedb.cluster.topology_check:
     deploy: true
-    brief: "{{ preflight_take_lock }}"
+    brief: "{{ __preflight_brief | default(preflight_take_lock) }}"
     acquired_lock: "{{ operation_acquired_lock if preflight_take_lock else omit }}"
     states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') | combine(__preflight_tested.hosts | default({})) }}"
     seen_again: "{{ __preflight_tested.hosts | default({}) | list }}"

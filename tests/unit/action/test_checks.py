@@ -223,7 +223,7 @@ def test_hosts_that_the_inventory_does_not_have(play: Play) -> None:
 
 @pytest.mark.parametrize("inventory", ["standalone", "cluster", "dynamic"])
 def test_the_inventories_to_copy_have_no_findings(inventory: str, tmp_path: pathlib.Path) -> None:
-    """Judged as docs/topology.md says, without reaching any host."""
+    """Judged as docs/rules.md says, without reaching any host."""
     task = ["localhost", "-i", str(ROOT / "inventories" / inventory), "-m", "horaedb.cluster.topology_check", "-a", "live=false"]
     done = ansible(tmp_path, "adhoc", *task, "-e", "vault_horaedb_s3_key_id=x vault_horaedb_s3_key_secret=x")
     assert done.returncode == 0, done.stdout + done.stderr

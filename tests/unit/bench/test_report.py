@@ -1,4 +1,4 @@
-"""The tables of docs/performance.md, out of figures that are easy to add up."""
+"""The tables of docs/measurements.md, out of figures that are easy to add up."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def test_the_model_goes_on_as_the_figures_do() -> None:
 
 def test_only_what_the_bench_has_written_is_written_again(tmp_path: Path) -> None:
     """Breaks when a second bench adds its tables to the first one's, or takes the words around them along."""
-    path = tmp_path / "performance.md"
+    path = tmp_path / "measurements.md"
     path.write_text("before\n%s\nold\n%s\nafter\n" % (report.BEGIN, report.END))
     report.write(RECORDS, path)
     once = path.read_text()

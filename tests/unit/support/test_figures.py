@@ -1,4 +1,4 @@
-"""The table in docs/operations.md is a script's work."""
+"""The table in docs/measurements.md is a script's work."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def folder(tmp_path: pathlib.Path) -> pathlib.Path:
 
 def test_what_a_scenario_noted_becomes_a_table_between_the_markers(folder: pathlib.Path, tmp_path: pathlib.Path) -> None:
     """Breaks when figures get lost on the way, when the text around them changes, or when a second run adds a second table."""
-    document = tmp_path / "operations.md"
+    document = tmp_path / "measurements.md"
     document.write_text("before\n%s\nold\n%s\nafter\n" % MARKERS)
     assert figures.main([str(folder), str(document)]) == 0
     once = document.read_text()
@@ -36,7 +36,7 @@ def test_what_a_scenario_noted_becomes_a_table_between_the_markers(folder: pathl
 def test_each_kind_of_daemon_has_a_table_of_its_own(folder: pathlib.Path, tmp_path: pathlib.Path) -> None:
     """Breaks when figures of simulators pass for figures of HoraeDB, or a run on the ones takes away the table of the others."""
     Figures(folder, "operations", "real").add(Phase("`upgrade.yml`", 41.2, 900, 12, 1200, 9, {"db1": [2.9]}, []).record())
-    document = tmp_path / "operations.md"
+    document = tmp_path / "measurements.md"
     real = (figures.BEGIN % "the real daemons", figures.END % "the real daemons")
     document.write_text("\n".join([*real, *MARKERS, ""]))
     assert figures.main([str(folder), str(document)]) == 0
@@ -52,7 +52,7 @@ def test_without_figures_or_markers_the_document_stays_as_it_is(
     folder: pathlib.Path, tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Breaks when a table of nothing replaces the one that was there."""
-    document = tmp_path / "operations.md"
+    document = tmp_path / "measurements.md"
     document.write_text("%s\nold\n%s\n" % MARKERS)
     assert figures.main([str(tmp_path / "nothing"), str(document)]) == 1
     assert "make molecule SCENARIO=operations" in capsys.readouterr().err

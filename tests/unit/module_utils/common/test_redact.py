@@ -81,4 +81,4 @@ def test_a_tree_keeps_its_shape() -> None:
     tree = {"store": {"key_secret": "canary", "bucket": "b"}, "limits": ["password=canary", 7], "passwords": ["canary"], "token": "", "port": 1}
     masked = {"store": {"key_secret": MASK, "bucket": "b"}, "limits": ["password=" + MASK, 7], "passwords": MASK, "token": "", "port": 1}
     assert Redactor().mask_tree(tree) == masked
-    assert list(secrets_in(tree)) == ["canary", ""]
+    assert list(secrets_in(tree)) == ["canary", "canary", ""]

@@ -111,19 +111,20 @@ def test_other_firewalls_are_never_opened_to_everybody_by_default(host):
     host.put("/usr/sbin/firewalld")
     assert run(host, table=False, open_ports=False)["steps"] == []
     result = run(host, table=False)
-    allowed = [step for step in result["steps"] if " allow " in step]
+    allowed = [step.rpartition("-")[0] for step in result["steps"] if " allow " in step]
     assert allowed == ["/usr/sbin/ufw allow from %s to any app horaedb-meta" % address for address in ("192.0.2.11", "192.0.2.21")]
     assert host.policy.count(b"<accept/>") == 2 and b"clients" not in host.policy
     assert host.table == "" and "horaedb_clients" in result["warnings"][0]
 
 
 def test_ufw_gets_the_new_rules_before_it_loses_the_old_ones(host):
-    stored = "### tuple ### allow tcp 12379 0.0.0.0/0 any %s horaedb-meta - in\n"
-    host.put("/etc/ufw/user.rules", "### tuple ### allow tcp 22 0.0.0.0/0 any 0.0.0.0/0 in\n" + stored % "192.0.2.11" + stored % "192.0.2.99")
+    own = "### tuple ### allow tcp 12379 0.0.0.0/0 any 192.0.2.11 horaedb-meta-0000abcd - in\n"
+    operators = "### tuple ### allow tcp 1 ::/0 any ::/0 horaedb-mine - in\n"
+    host.put("/etc/ufw/user.rules", own + operators)
     changes = Changes(host, False)
     ufw.install(changes, Ruleset.from_dict({"rules": [META], "addresses": ADDRESSES}))
-    assert [step.split()[1:4] for step in changes.steps[1:]] == [["app", "update", "horaedb-meta"], ["allow", "from", "192.0.2.21"], ["delete", "allow", "from"]]
-    assert "192.0.2.99" in changes.steps[-1]
+    assert [step.split()[1] for step in changes.steps] == ["allow", "allow", "delete", ufw.PROFILES]
+    assert changes.steps[2].endswith("horaedb-meta-0000abcd") and b"0000abcd" not in host.read(ufw.PROFILES)
 
 
 def test_turning_the_firewall_off_removes_everything(host):

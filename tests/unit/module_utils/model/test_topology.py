@@ -52,7 +52,7 @@ def test_a_dict_of_another_release_is_refused(where: str) -> None:
         Topology.from_dict(data)
     del target["new"]
     with pytest.raises((TypeError, KeyError)):
-        target.popitem()
+        del target[next(iter(target))]
         Topology.from_dict(data)
 
 

@@ -322,7 +322,7 @@ def test_a_flush_that_fails_is_final(world):
     [
         ("db3", [(200, {"rows": []})], "SELECT through data node db3 .* answered {'rows': \\[\\]}"),
         ("db1", [(200, {"affected_rows": 0})], "INSERT .*db1 .*one row"),
-        ("db1", [(401, {"code": 401, "message": "no"})], "prove: false"),
+        ("db1", [(401, {"code": 401, "message": "no"})], "horaedb_users"),
         ("db1", [(200, b"<html>")], "isn't JSON"),
     ],
 )

@@ -44,8 +44,8 @@ def topology() -> Topology:
     return replace(good(), members=(), nodes=(local,))
 
 
-def connect(topology: Topology, host: str, held: dict[str, list[int]] | None) -> list[str]:
-    return list(run(connections.connect_command(sys.executable, topology, host, held))["reasons"])
+def connect(topology: Topology, host: str, held: dict[str, list[int]], listening: tuple[str, ...] = ()) -> list[str]:
+    return list(run(connections.connect_command(sys.executable, topology, host, held, listening))["reasons"])
 
 
 def is_free(port: int) -> bool:
@@ -85,7 +85,7 @@ def test_hosts_that_run_both_halves_at_the_same_time(topology: Topology) -> None
     """Breaks when a playbook for 0.5.0 misses a host whose ports nothing holds."""
     [node] = topology.nodes
     with socket.create_server(("0.0.0.0", node.grpc_port)):
-        assert [bool(reason) for reason in connect(topology, "meta1", None)] == [False, True]
+        assert [bool(reason) for reason in connect(topology, "meta1", {}, topology.hosts)] == [False, True]
 
 
 def test_a_new_listener_replaces_the_previous_one(topology: Topology) -> None:

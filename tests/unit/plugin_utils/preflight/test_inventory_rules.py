@@ -155,6 +155,12 @@ def inventory_of(folder: pathlib.Path, **files: str) -> InventoryManager:
 HOSTS = "horaedb: {hosts: {db1: }}\n"
 
 
+def test_hooks_and_certificates_may_be_in_the_folder_of_the_inventory(tmp_path: pathlib.Path) -> None:
+    """Breaks when the place that release 0.5.0 recommends for hooks is refused."""
+    inventory = inventory_of(tmp_path, hosts_yml=HOSTS, hooks__drain_yml="---\n# Drain it.\n\n- name: Drain\n  debug:\n", tls__key="-----BEGIN PRIVATE KEY-----\n")
+    assert inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"]) == []
+
+
 def test_an_inventory_file_that_ansible_could_not_read_is_refused(tmp_path: pathlib.Path) -> None:
     """Breaks when a static cluster is created without the hosts of that file."""
     inventory = inventory_of(tmp_path, hosts_yml=HOSTS, more__good_yml=HOSTS, more__bad_ini="[horaedb]\ndb4 ansible_host=192.0.2.24 ; new\n")

@@ -7,7 +7,6 @@ import pathlib
 import re
 from collections.abc import Iterator
 
-import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import host_rules, model_rules, registry
 
@@ -15,7 +14,6 @@ from tests.unit.plugin_utils.preflight import host_cases, live_cases, static_cas
 
 ROOT = pathlib.Path(__file__).parents[4]
 IDS = [rule.id for rule in registry.RULES]
-PAGES = {"docs/topology.md": set(IDS) - {rule.id for rule in registry.STORAGE}, "docs/storage.md": {rule.id for rule in registry.STORAGE}}
 
 
 def made(source: str) -> Iterator[str]:
@@ -42,15 +40,15 @@ def test_every_rule_is_in_the_registry_once() -> None:
     assert sorted(rule_id for text in sources.values() for rule_id in made(text)) == sorted(IDS)
 
 
-@pytest.mark.parametrize("page", PAGES)
-def test_every_rule_is_explained_to_operators_once(page: str) -> None:
-    """Breaks when docs/topology.md lacks a rule, has one that is gone, or calls an error a warning."""
-    text = (ROOT / page).read_text(encoding="utf-8")
+def test_every_rule_is_explained_to_operators_once() -> None:
+    """Breaks when docs/rules.md lacks a rule, has one that is gone, or calls an error a warning."""
+    text = (ROOT / "docs/rules.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| `([a-z.-]+)` \| (.+) \| (.+) \| (.+) \|$", text, re.MULTILINE)
-    ours = [row for row in rows if page == "docs/topology.md" or row[0] in IDS]
-    assert sorted(row[0] for row in ours) == sorted(PAGES[page])
+    # The module storage_check reports the other rows itself.
+    ours = [row for row in rows if row[0] in IDS or not row[0].startswith(("store.", "wal.", "disk."))]
+    assert sorted(row[0] for row in ours) == sorted(IDS)
     warnings = {rule.id for rule in registry.RULES if rule.severity == WARNING}
-    assert {row[0] for row in ours if row[1].startswith("*warning*")} == warnings & PAGES[page]
+    assert {row[0] for row in ours if row[1].startswith("*warning*")} == warnings
 
 
 def test_every_rule_has_a_test() -> None:

@@ -284,8 +284,8 @@ def known_ids() -> set[str]:
 
 
 def test_every_finding_is_explained_to_operators_once() -> None:
-    """Breaks when a finding is added, or renamed, and docs/storage.md doesn't tell."""
-    text = (ROOT / "docs" / "storage.md").read_text(encoding="utf-8")
+    """Breaks when a finding is missing in docs/rules.md."""
+    text = (ROOT / "docs" / "rules.md").read_text(encoding="utf-8").partition("## Remote storage")[2]
     rows = re.findall(r"^\| `([a-z.-]+)` \| (.+) \| (.+) \| (.+) \|$", text, re.MULTILINE)
     assert sorted(row[0] for row in rows) == sorted(known_ids())
 

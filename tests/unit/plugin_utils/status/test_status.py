@@ -327,4 +327,4 @@ FORESEEN = {"changed": True, "stale": False, "running": "g1", "before": {"versio
     ],
 )
 def test_a_plan(results: Any, members: list[str], nodes: list[str], lost: list[int], patterns: list[str]) -> None:
-    assert all(re.search(pattern, line) for pattern, line in zip(patterns, site_plan.lines(results, members, nodes, lost), strict=True))
+    assert all(re.search(pattern, line) for pattern, line in zip(patterns, site_plan.lines(results, members, nodes, lost, {}), strict=True))

@@ -1,0 +1,10 @@
+minor_changes:
+  - backup.yml, schedule_backups.yml, restore.yml - save and restore HoraeMeta's metadata.
+  - backup_data.yml, restore_data.yml - save and restore the rows of data nodes with local storage.
+  - replace_disk.yml - returns a data node to service after the loss of its disk, without a backup.
+bugfixes:
+  - schedule_backups.yml - takes a first snapshot and fails if it can't. Run it once on members that already have the timer.
+  - restore.yml - new tables no longer get the IDs, and so the rows, of lost tables.
+  - restore.yml, restore_data.yml, repair.yml - a table that only HoraeMeta lists no longer keeps its shard from opening.
+  - backup_data.yml - refuses a target on the system disk or the data disk, unless ``horaedb_data_backup_same_disk`` is true.
+  - backup.yml, restore.yml, report.yml, support.yml - relative paths start in the working directory.

@@ -1,0 +1,22 @@
+minor_changes:
+  - move.yml - changes data directories, users, addresses and ports that a restart can't change.
+  - replace_member.yml, remove_member.yml, remove_node.yml - add, replace and remove members, and data nodes in dynamic topology.
+  - stop.yml, start.yml, destroy.yml - stop, start and remove a whole cluster.
+  - playbooks - run your own tasks before and after each host (``horaedb_cluster_hooks``), and pause between hosts (``horaedb_cluster_pause``).
+  - site.yml - changes HTTP ports, the members' client port and their names in a rolling restart.
+  - site.yml - the first run of this release restarts the keepers and the data nodes once, and also members that run in containers.
+  - site.yml - a first deployment is faster, and all playbooks print fewer tasks.
+  - cluster, shard - new modules that create further clusters in one HoraeMeta and control the placement of shards.
+  - daemon - has the new options ``start_after``, ``product`` and ``state=staged``, and the new results ``damaged`` and ``kept``.
+bugfixes:
+  - site.yml - after a failed first deployment, addresses and other fixed values can be corrected.
+  - site.yml - in dynamic topology, restarts data nodes that gave shards away, because HoraeDB may otherwise lose rows.
+  - site.yml - keeps needrestart from restarting the daemons, and disables the haproxy.service that its installation enables.
+  - destroy.yml - keeps accounts and files that the collection didn't create.
+  - playbooks - a data node that was stopped for a step is started again if that step fails.
+  - playbooks - wait for the renewal of shard locks before a stop, so that HoraeDB doesn't panic at its next start.
+  - playbooks - a killed run no longer stops a daemon afterwards.
+  - playbooks - refuse ``--tags`` and ``--skip-tags``, with which they did nothing and succeeded.
+  - playbooks - work in a clone from any directory, with output at login, and with Python 3.8 on the hosts.
+  - role meta_proxy - shards stay open while a member's host is down, and haproxy 3.3 accepts the configuration.
+  - daemon - images from archives work with docker's containerd store and on Debian 13, and podman gets the limit of open files.

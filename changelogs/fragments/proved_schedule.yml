@@ -1,2 +1,0 @@
-bugfixes:
-  - schedule_backups.yml - takes a first snapshot on each member and fails if one can't. With ``etcdutl`` every scheduled backup failed unnoticed.

@@ -1,3 +1,0 @@
----
-bugfixes:
-  - daemon - works with Python 3.8 on the host.

@@ -1,2 +1,0 @@
-trivial:
-  - Names of plays and tasks are short and imperative.
