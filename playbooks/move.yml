@@ -31,16 +31,13 @@
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
 
-- name: Close the members' former client ports
-  ansible.builtin.import_playbook: steps/close_former_ports.yml
+- name: Offer HTTPS and close former ports
+  ansible.builtin.import_playbook: steps/finish_changes.yml
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
     __step: {name: Save the metadata with the new addresses, groups: [horaemeta], role: horaemeta, tasks: snapshot}
   when: groups['horaemeta_to_move'] is defined or groups['horaedb_to_move'] is defined
-
-- name: Offer HTTPS and remove former firewall rules
-  ansible.builtin.import_playbook: steps/finish_access.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -40,8 +40,8 @@
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
 
-- name: Offer HTTPS and remove former firewall rules
-  ansible.builtin.import_playbook: steps/finish_access.yml
+- name: Offer HTTPS and close former ports
+  ansible.builtin.import_playbook: steps/finish_changes.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -22,8 +22,8 @@
   ansible.builtin.import_playbook: steps/repair_shards.yml
   when: not ansible_check_mode
 
-- name: Offer HTTPS and remove former firewall rules
-  ansible.builtin.import_playbook: steps/finish_access.yml
+- name: Offer HTTPS and close former ports
+  ansible.builtin.import_playbook: steps/finish_changes.yml
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -21,7 +21,8 @@ _VALUE = (
     r"|\[[^\]]*\]"
     r'|[^\s,;}\])"\']+'
 )
-_KEY = r"[\w.-]*(?:key_id|key_secret|secret|password|passwd|token|credential)[\w.-]*"
+# HoraeDB logs the header `authorization` of each query.
+_KEY = r"[\w.-]*(?:key_id|key_secret|secret|password|passwd|token|credential|authorization)[\w.-]*"
 _KEYED = re.compile(r"""(%s\\?["']?\s*[:=]\s*(?:Some\()?)(%s)""" % (_KEY, _VALUE), re.IGNORECASE)
 _SECRET_KEY = re.compile(_KEY, re.IGNORECASE)
 # A password may contain an @, so only the last one ends it.

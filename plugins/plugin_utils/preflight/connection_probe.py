@@ -52,7 +52,8 @@ def listen(host: str, ports: Dict[str, str], callers: Dict[str, List[str]], seco
         try:
             server = socket.create_server(("0.0.0.0", int(port)), backlog=256)
         except OSError as error:
-            if error.errno == errno.EADDRINUSE and not _is_active(unit):
+            # HoraeDB exits every second while HoraeMeta is down, so its unit may have become inactive just now. Its port is then free again.
+            if error.errno == errno.EADDRINUSE and not _is_active(unit) and _is_in_use(int(port)):
                 taken[port] = _process_on(int(port))
             continue
         if callers.get(port):
@@ -104,6 +105,14 @@ def _process_on(port: int) -> str:
         except OSError:
             pass
     return ""
+
+
+def _is_in_use(port: int) -> bool:
+    try:
+        socket.create_server(("0.0.0.0", port)).close()
+    except OSError:
+        return True
+    return False
 
 
 def _is_active(unit: str) -> bool:

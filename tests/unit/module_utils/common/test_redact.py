@@ -82,3 +82,8 @@ def test_a_tree_keeps_its_shape() -> None:
     masked = {"store": {"key_secret": MASK, "bucket": "b"}, "limits": ["password=" + MASK, 7], "passwords": MASK, "token": "", "port": 1}
     assert Redactor().mask_tree(tree) == masked
     assert list(secrets_in(tree)) == ["canary", "canary", ""]
+
+
+def test_the_login_in_a_log_of_horaedb_is_masked() -> None:
+    line = 'Handle sql query begin, ctx:Context { timeout: None, authorization: Some("Basic YXBwOmNhbmFyeQ==") }, sql:SELECT 1'
+    assert Redactor().mask(line) == line.replace("Basic YXBwOmNhbmFyeQ==", MASK)

@@ -202,3 +202,10 @@ def test_a_dead_host_can_be_excluded(down, in_run, refused):
     failed = {"host": "meta3", "address": "192.0.2.13", "port": 2379, "variable": "horaemeta_address", "why": "no answer"}
     tested = {"meta1": {"unreached": [failed]}, **{host: {"unreached": []} for host in in_run}}
     assert bool(connection_rules.problems(tested, down)) is refused
+
+
+def test_a_daemon_that_has_just_exited_isnt_another_program(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Breaks when restore.yml is refused because HoraeDB keeps restarting without HoraeMeta."""
+    with socket.create_server(("0.0.0.0", 0)) as daemon:
+        monkeypatch.setattr(connection_probe, "_is_active", lambda _unit: daemon.close())
+        assert connection_probe.listen("exited-%d" % os.getpid(), {str(daemon.getsockname()[1]): "horaedb"}, {}, 1)["taken"] == {}
