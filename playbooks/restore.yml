@@ -36,6 +36,10 @@
   when: not ansible_check_mode
   vars: {preflight_restore: true}
 
+- name: Offer HTTPS and close former ports
+  ansible.builtin.import_playbook: steps/finish_changes.yml
+  when: not ansible_check_mode
+
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml
   when: not ansible_check_mode

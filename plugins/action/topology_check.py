@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
             built = build(of_members, of_nodes)
             built = replace(built, topology=with_former_places(built.topology, {host: state.runs for host, state in states.items()}))
             # If the lock was acquired before, these checks have already run.
-            unfit = [] if args["acquired_lock"] else self._misread(read, members, nodes, built, args["deploy"] or args["variables"])
+            unfit = [] if args["acquired_lock"] else self._misread(read, of_members, of_nodes, built, args["deploy"] or args["variables"])
             # A repair installs nothing, so a pending or failed upgrade must not prevent it.
             if args["deploy"] and not args["acquired_lock"] and not args["repair"]:
                 unfit += self._uninstallable(read, members, nodes, states)
@@ -129,7 +129,7 @@ class ActionModule(ActionBase):
             findings += access_rules.limited_run(built.topology, {name: host.may_be_blocked for name, host in hosts.items()}, seen.lives)
         return findings, access_needs.needs(built.topology, hosts)
 
-    def _misread(self, read: Variables, members: list[str], nodes: list[str], built: Built, whole: bool) -> list[Finding]:
+    def _misread(self, read: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], built: Built, whole: bool) -> list[Finding]:
         """Find variables and files that would be ignored or misread. Without `whole`, check only the inputs of status.yml."""
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import argument_specs
 
@@ -143,10 +143,11 @@ class ActionModule(ActionBase):
         )
 
         names = {host: read.names(host) for host in dict.fromkeys((*members, *nodes))}
-        findings = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, members, nodes)
+        findings = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, list(members), list(nodes))
         findings += hook_rules.problems(read, [host for host in names if host in read.play_hosts])
         if not built.unreadable:
-            findings += access_rules.problems(built.topology, {host: read.of(host, access_rules.VARIABLES) for host in names})
+            values = {host: {**members.get(host, {}), **nodes.get(host, {}), **read.of(host, access_rules.VARIABLES)} for host in names}
+            findings += access_rules.problems(built.topology, values)
         assignment = read.of(read.play_hosts[0], {"horaedb_assignment_file": None})["horaedb_assignment_file"]
         if assignment and not built.unreadable:
             findings += assignment_rules.wrong_assignment(built.topology, str(assignment))

@@ -66,10 +66,13 @@ def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
         table = nftables.listing(host)
         if not table:
             raise FirewallFailed("%s was started, but nftables doesn't have its table. Check `systemctl status %s`." % (nftables.SERVICE, nftables.SERVICE))
-    write_record(changes, Record(ruleset, table if options["table"] else "", sorted({*firewalls, *last.firewalls})), options["own_addresses"])
+    # Until the end of the run, it isn't certain that the other hosts admit this host's new addresses.
+    former_own, own = (changes.read(OWN_ADDRESSES) or "").split(), sorted(options["own_addresses"])
+    kept_own = former_own if former_own and options["state"] == "extended" else own
+    write_record(changes, Record(ruleset, table if options["table"] else "", sorted({*firewalls, *last.firewalls})), kept_own)
     if has_opened_others and any(rule.public for rule in wanted.rules):
         changes.warnings.append("%s was opened for the cluster's hosts only. To open it for clients, set horaedb_clients." % " and ".join(firewalls))
-    return {"has_former_rules": ruleset != wanted, "opens": has_opened_others or bool(last.listing and changes.steps)}
+    return {"has_former_rules": ruleset != wanted or (bool(own) and kept_own != own), "opens": has_opened_others or bool(last.listing and changes.steps)}
 
 
 def remove_rules(changes: Changes) -> Dict[str, Any]:
@@ -148,7 +151,7 @@ def read_record(changes: Changes) -> Record:
 
 def write_record(changes: Changes, record: Record, own_addresses: Sequence[str] = ()) -> None:
     """Write the record last, so that the run after an interruption loads the rules again."""
-    texts = {OWN_ADDRESSES: " ".join(sorted(own_addresses)) + "\n"} if own_addresses else {}
+    texts = {OWN_ADDRESSES: " ".join(own_addresses) + "\n"} if own_addresses else {}
     texts[RECORD] = json.dumps({**record.ruleset.to_dict(), "listing": record.listing, "firewalls": record.firewalls}, indent=1, sort_keys=True)
     for path, text in texts.items():
         if changes.read(path) != text:

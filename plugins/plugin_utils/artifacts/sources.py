@@ -93,8 +93,8 @@ def _source(src: str, binary: Mapping[str, Any], expected: str | None, find: Cal
     if fetching.unchecked:
         return Unchecked(src, fetching.run, cache, fetching.open_url)
     raise Refused(
-        "binary.checksum is missing (only horaedb_cluster_unchecked_downloads=true would do without): a file from a URL is only taken when its "
-        "sha256:<hex> is known."
+        "binary.checksum is missing. Set it to the sha256:<hex> of the file at the URL, "
+        "or accept a download without a checksum with -e horaedb_cluster_unchecked_downloads=true."
     )
 
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from dataclasses import asdict
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results, users
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, Access, advertised_addresses
@@ -42,7 +43,7 @@ class AccessState(RunState):
 
     def admitted_host(self) -> str:
         """A host that the other hosts' firewalls admit, if they may block this host because it is new or has a new address; otherwise empty."""
-        admitted = [host for host, state in self.by_host("preflight_host", "state").items() if "admitted" in state["access"]]
+        admitted = [host for host, state in self.by_host("preflight_host", "state").items() if "admitted" in state["access"] and state["runs"]]
         return "" if self._variables["inventory_hostname"] in admitted else next(iter(admitted), "")
 
     def connections(self) -> dict[str, Any]:
@@ -57,7 +58,19 @@ class AccessState(RunState):
     def users_configs(self) -> list[dict[str, Any]]:
         """The file of users for HoraeDB's generation; nothing without users."""
         text = users.file_text(plain(self.value("horaedb_users", {})))
+        if text and not self.node().get("users_file"):
+            raise AnsibleError("preflight ran in an earlier play without horaedb_users, so authentication would stay off. Set the variable in the inventory.")
         return [{"name": USERS_FILE, "content": text, "secret": True}] if text else []
+
+    def users_volumes(self) -> list[str]:
+        """The options that mount the operator's own file of users into HoraeDB's container."""
+        path = self.node().get("users_file", "")
+        return ["--volume=%s:%s:ro" % (path, path)] if path.startswith("/") else []
+
+    def excluded_hosts(self, is_running: bool) -> list[str]:
+        """The hosts outside of this run whose daemons are running, or whose daemons are down."""
+        hosts = Topology.from_dict(self.topology()).hosts
+        return [host for host in hosts if host not in self.hosts and (host not in self.preflight["down"]) == is_running]
 
     def login(self) -> dict[str, str]:
         """The first user, for the write-read test; empty without authentication."""
@@ -65,7 +78,7 @@ class AccessState(RunState):
         if not node.get("users_file"):
             return {}
         if node["users_file"] == USERS_FILE:
-            # This task may run on a member, whose variables don't include those of the data nodes.
+            # This task may run on a member, which doesn't have the variables of the data nodes.
             passwords = users.passwords(plain(role_results.value(self._hostvars, node["host"], "horaedb_users", None) or self.value("horaedb_users", {})))
         else:
             passwords = next((content for content in self._users_files().values() if isinstance(content, dict)), {})

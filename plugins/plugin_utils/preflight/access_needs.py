@@ -19,10 +19,11 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_conf
 
 @dataclass(frozen=True)
 class Host:
-    """wanted: from the inventory. present: HostState.access."""
+    """wanted: from the inventory. present: HostState.access. has_daemon: a member or a data node is installed."""
 
     wanted: Access
     present: Sequence[str]
+    has_daemon: bool
 
     @property
     def needs_rules(self) -> bool:
@@ -31,12 +32,14 @@ class Host:
 
     @property
     def may_be_blocked(self) -> bool:
-        return self.needs_rules and "admitted" not in self.present
+        """True for a new host, and for a host with a new address."""
+        return self.needs_rules and (not self.has_daemon or ("rules" in self.present and "admitted" not in self.present))
 
 
 def read_hosts(read: Variables, topology: Topology, states: Mapping[str, HostState]) -> dict[str, Host]:
     """Return the hosts that preflight has checked."""
-    return {name: Host(Access.from_variables(read.of(name, DEFAULTS)), states[name].access) for name in topology.hosts if name in states}
+    checked = [states[name] for name in topology.hosts if name in states]
+    return {state.host: Host(Access.from_variables(read.of(state.host, DEFAULTS)), state.access, bool(state.runs)) for state in checked}
 
 
 def needs(topology: Topology, hosts: Mapping[str, Host]) -> dict[str, Any]:

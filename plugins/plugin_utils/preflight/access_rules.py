@@ -18,18 +18,15 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import u
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, PROTOCOLS, Access
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import certificates
 
-# The variables that the rules read, with their defaults.
-VARIABLES: Mapping[str, Any] = {
-    **DEFAULTS,
-    **dict.fromkeys(("horaedb_users", "horaedb_settings", "horaedb_engine_options", "horaemeta_engine_options", "ansible_port")),
-}
+# The variables that the rules read on every host, with their defaults. They also use the options of the host's roles.
+VARIABLES: Mapping[str, Any] = {**DEFAULTS, "ansible_port": None}
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 _NETWORK_OPTION = re.compile(r"(-p|-P|--publish|--net)")
 
 
 @dataclass(frozen=True)
 class HostAccess:
-    """The argument of the rules for one host. values: its VARIABLES."""
+    """The argument of the rules for one host. values: its VARIABLES and the options of its roles."""
 
     topology: Topology
     host: str
@@ -41,7 +38,7 @@ class HostAccess:
 
 
 def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> list[Finding]:
-    """values: inventory host -> its VARIABLES."""
+    """values: inventory host -> HostAccess.values."""
     findings = users_differ({node.host: values[node.host]["horaedb_users"] for node in topology.nodes})
     for host in topology.hosts:
         rules = [wrong_source, ssh_port, container_network, balancer]
@@ -57,7 +54,9 @@ def wrong_user(subject: HostAccess) -> Faults:
         value, variable = subject.values["horaedb_users"][name], "horaedb_users[%r]" % name
         if not name or re.search("[,:]", name) or _CONTROL_CHARACTER.search(name):
             reason = "A comma ends the name in HoraeDB's file, and a colon ends it in HTTP's basic authentication."
-            yield (subject.host,), "%r in horaedb_users can't be the name of a user." % name, reason + " Use a text without them."
+            # Without a space after the colon, YAML makes the password a part of the name.
+            shown = re.sub("(?s)([,:]).+", r"\1...", name)
+            yield (subject.host,), "%r in horaedb_users can't be the name of a user." % shown, reason + " Use a text without them."
         elif isinstance(value, Mapping) and set(value) != {"password"}:
             yield (subject.host,), "%s is a dictionary, and its only key must be `password`." % variable, "Correct %s." % variable
         elif not isinstance(password, str) or not password:
@@ -152,7 +151,7 @@ def ssh_port(subject: HostAccess) -> Faults:
 @rule("firewall.container")
 def container_network(subject: HostAccess) -> Faults:
     for variable in ("horaemeta_engine_options", "horaedb_engine_options"):
-        options = subject.values[variable] if isinstance(subject.values[variable], list) else []
+        options = subject.values[variable] if isinstance(subject.values.get(variable), list) else []
         if subject.access.firewall and any(_NETWORK_OPTION.match(str(option)) for option in options):
             what = "%s publishes ports or selects a network, and packets to a container's own network bypass the firewall." % variable
             yield (subject.host,), what, "Remove the option, because the daemons use the host's network."

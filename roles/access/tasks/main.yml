@@ -4,8 +4,6 @@
     name: horaedb.cluster.preflight
   when: preflight_result is not defined
 
+# Former rules stay, because the daemons may still use their ports. horaedb.cluster.site removes them.
 - name: Admit the hosts of the cluster
   ansible.builtin.import_tasks: admit.yml
-
-- name: Remove former firewall rules
-  ansible.builtin.import_tasks: remove_former_rules.yml

@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: test_connections}
   vars:
     # The firewall of a host outside of this run may refuse a new host, which otherwise looks like a stopped daemon.
-    __preflight_running: "{{ (groups['horaemeta'] + groups['horaedb']) | difference(ansible_play_hosts_all + preflight_result.down) }}"
+    access_running_hosts: "{{ lookup('horaedb.cluster.run', 'excluded_hosts', true) }}"
 
 - name: Refuse connections that are still blocked
   ansible.builtin.fail:
@@ -13,4 +13,4 @@
       the gateway's address to horaedb_cluster_administrators.
   when: blocked | length > 0
   vars:
-    blocked: "{{ __preflight_connected.unreached | rejectattr('host', 'in', preflight_result.down | difference(ansible_play_hosts_all)) | list }}"
+    blocked: "{{ __preflight_connected.unreached | rejectattr('host', 'in', lookup('horaedb.cluster.run', 'excluded_hosts', false)) | list }}"

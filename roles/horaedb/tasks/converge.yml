@@ -70,7 +70,8 @@
         extra: "{{ horaedb_service_options }}"
         container: >-
           {{ none if horaedb_install_method == 'binary'
-             else dict(engine=horaedb_install_method, name='horaedb', environment=horaedb_environment | list, options=horaedb_engine_options) }}
+             else dict(engine=horaedb_install_method, name='horaedb', environment=horaedb_environment | list,
+                       options=lookup('horaedb.cluster.run', 'users_volumes') + horaedb_engine_options) }}
       files:
         name: horaedb
         user: "{{ horaedb_user }}"

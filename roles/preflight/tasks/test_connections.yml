@@ -15,6 +15,6 @@
     topology: "{{ preflight_result.topology_json }}"
     host: "{{ inventory_hostname }}"
     held: "{{ lookup('horaedb.cluster.run', 'by_host', '__preflight_listening', 'held') }}"
-    running: "{{ __preflight_running | default([]) }}"
+    running: "{{ access_running_hosts | default([]) }}"
   register: __preflight_connected
   any_errors_fatal: true

@@ -254,7 +254,7 @@ def test_a_missing_file_reaches_no_host(tmp_path: pathlib.Path) -> None:
     ("binary", "says"),
     [
         ({"src": "{program}", "checksum": "sha256:" + "0" * 64}, "Correct the checksum or the path."),
-        ({"src": "http://127.0.0.1:1/tinyd"}, "only taken when its sha256:<hex> is known."),
+        ({"src": "http://127.0.0.1:1/tinyd"}, "binary.checksum is missing"),
         ({}, "a list"),
         ({"src": []}, "a list"),
         ({"src": ["{program}", 7]}, "a list"),

@@ -76,9 +76,7 @@ keys:
         since: 2.1.0
         complete: true
         keys:
-          enable:
-            {type: bool, default: false,
-             doc: Turn it on. This collection supports false only.}
+          enable: {type: bool, default: false, doc: Turn it on. horaedb_users sets it.}
           auth_type: {type: choice, choices: [file], default: file, doc: Storage of the users.}
           source: {type: text, default: "", doc: "File with one user,password per line."}
       forward:

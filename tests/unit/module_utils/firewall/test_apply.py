@@ -160,3 +160,10 @@ def test_a_source_that_is_no_address_never_reaches_a_file(host):
     with pytest.raises(FirewallFailed):
         run(host, rules=[{**META, "networks": ["192.0.2.1 } accept"]}])
     assert host.stat(places.FOLDER) is None
+
+
+def test_a_host_counts_as_admitted_only_at_the_end_of_the_run(host):
+    run(host, own_addresses=["192.0.2.11"])
+    assert run(host, state="extended", own_addresses=["192.0.2.19"])["has_former_rules"] and host.read(places.OWN_ADDRESSES) == b"192.0.2.11\n"
+    run(host, own_addresses=["192.0.2.19"])
+    assert host.read(places.OWN_ADDRESSES) == b"192.0.2.19\n"

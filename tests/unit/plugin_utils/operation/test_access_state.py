@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import base64
+import json
 
 import pytest
+from ansible.errors import AnsibleError
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.access_state import AccessState
 
 
 def state_of(users_file="", hostvars=None, **variables):
     hostvars = hostvars or {"meta1": {}}
     run = {"hostvars": hostvars, "groups": {}, "ansible_play_hosts_all": list(hostvars), "ansible_play_hosts": list(hostvars), "inventory_hostname": "meta1"}
-    return AccessState({**run, "preflight_result": {"topology": {"nodes": [{"host": "db1", "users_file": users_file}]}}, **variables}, lambda value: value)
+    topology = {"nodes": [{"host": "db1", "users_file": users_file}]}
+    return AccessState({**run, "preflight_result": {"topology": topology, "topology_json": json.dumps(topology)}, **variables}, lambda value: value)
 
 
 def test_a_member_logs_in_with_the_users_of_the_data_nodes():
@@ -28,7 +31,19 @@ def test_the_operators_own_file_provides_the_login_and_is_the_same_everywhere():
     assert set(state.users_file_problems()) == {"db1", "db3"}
 
 
-@pytest.mark.parametrize(("admitted", "expected"), [([], ""), (["meta1", "meta2"], ""), (["meta2"], "meta2")])
+@pytest.mark.parametrize(("admitted", "expected"), [([], ""), (["meta1", "meta2"], ""), (["meta2"], "meta2"), (["empty", "meta2"], "meta2")])
 def test_a_new_host_doesnt_read_the_cluster_through_closed_firewalls(admitted, expected):
-    hostvars = {host: {"preflight_host": {"state": {"access": ["admitted"] if host in admitted else []}}} for host in ("meta1", "meta2")}
+    states = {host: {"access": ["admitted"] if host in admitted else [], "runs": host != "empty"} for host in ("meta1", "empty", "meta2")}
+    hostvars = {host: {"preflight_host": {"state": state}} for host, state in states.items()}
     assert state_of(hostvars=hostvars).admitted_host() == expected
+
+
+def test_users_that_preflight_has_not_seen_are_refused():
+    """Breaks when users in the variables of a later play leave the cluster open."""
+    with pytest.raises(AnsibleError, match="horaedb_users"):
+        state_of("", inventory_hostname="db1", horaedb_users={"app": "canary"}).users_configs()
+
+
+@pytest.mark.parametrize(("path", "options"), [("users.csv", []), ("/etc/users", ["--volume=/etc/users:/etc/users:ro"])])
+def test_a_container_gets_the_operators_own_file(path, options):
+    assert state_of(path, inventory_hostname="db1").users_volumes() == options

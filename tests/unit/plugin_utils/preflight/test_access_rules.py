@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.rules import Ruleset
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import users
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access, advertised_addresses
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_rules
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_needs, access_rules
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import open_ports
 
@@ -25,7 +25,7 @@ def topology_with(variables):
 
 def findings(variables, on_db2=None):
     topology = topology_with(variables)
-    values = {host: {**access_rules.VARIABLES, **variables, **((on_db2 or {}) if host == "db2" else {})} for host in topology.hosts}
+    values = {host: {**access_rules.VARIABLES, "horaedb_users": {}, "horaedb_settings": {}, **variables, **((on_db2 or {}) if host == "db2" else {})} for host in topology.hosts}
     return access_rules.problems(topology, values)
 
 
@@ -34,8 +34,8 @@ def findings(variables, on_db2=None):
     [
         ({}, {}, ()),
         ({**FIREWALL, **TLS, "horaedb_users": {"app": {"password": "canary, ä: x"}}, "horaedb_clients": ["192.0.2.0/24", "2001:db8::1"]}, {}, ()),
-        ({**ACCEPTED, "horaedb_users": {"a,b": "canary"}}, {"users.value": DB}, ["'a,b'", "comma"]),
-        ({**ACCEPTED, "horaedb_users": {"a:b": "canary"}}, {"users.value": DB}, ["'a:b'", "colon"]),
+        ({**ACCEPTED, "horaedb_users": {"a,b": "canary"}}, {"users.value": DB}, ["'a,...'", "comma"]),
+        ({**ACCEPTED, "horaedb_users": {"app:canary": None}}, {"users.value": DB}, ["'app:...'", "colon"]),
         ({**ACCEPTED, "horaedb_users": {"app": "canary\nroot,x"}}, {"users.value": DB}, ["control"]),
         ({**ACCEPTED, "horaedb_users": {"app": 1234}}, {"users.value": DB}, ["quotes"]),
         ({**ACCEPTED, "horaedb_users": {"app": ""}}, {"users.value": DB}, ["empty"]),
@@ -125,3 +125,12 @@ def test_the_ports_of_a_data_node_for_a_host_outside_of_the_cluster(variables, p
 def test_unprotected_ports_are_a_finding_until_the_operator_decides(firewall, present, hosts):
     result = open_ports.findings(good(), {"meta1": present}, {"meta1": {"horaedb_cluster_firewall": firewall}})
     assert [(finding.kind, finding.host) for finding in result] == [("open-ports", host) for host in hosts]
+
+
+@pytest.mark.parametrize(
+    ("present", "has_daemon", "expected"),
+    [(["ufw"], True, False), (["ufw"], False, True), (["rules"], True, True), (["rules", "admitted"], True, False), ([], False, False)],
+)
+def test_only_new_hosts_and_new_addresses_may_be_blocked(present, has_daemon, expected):
+    """Breaks when a cluster behind the operator's own ufw rules can't be started without a dead member."""
+    assert access_needs.Host(Access.from_variables(access_rules.VARIABLES), present, has_daemon).may_be_blocked == expected
