@@ -26,10 +26,10 @@ MEASURING = ("chaos", "default", "failures", "operations")
 LONG = ("access", "changes", "disaster", "guards", "interrupted", "members", "moves")
 # Started on every machine, however slow.
 ALWAYS = ("chaos", "default", "guards", "standalone")
-# Seconds: the time limit of a scenario or of a stage at low priority, and the time that must be left to start it. The limits have a large reserve,
-# because exceeding them is a failure.
-LONG_DEADLINE, LONG_NEEDS = 2160, 900
-DEADLINE, NEEDS = 1200, 600
+# The time limit of a stage in seconds. It has a large reserve, because exceeding it is a failure.
+DEADLINE = 2700
+# Seconds that must be left to start a long scenario, and a short one.
+LONG_NEEDS, NEEDS = 900, 600
 # Requirements of single scenarios besides Ansible and an engine. They are installed only for these scenarios.
 MORE = {"artifacts": (REGISTRY,), "airgap": (WHEELS,), "dynamic": (KAFKA,), "scale": (KAFKA,)}
 # Controller code that doesn't build on Ansible's classes, which have no type hints.
@@ -136,7 +136,7 @@ def _molecule(scenario: str) -> Stage:
     return Stage(
         f"{MOLECULE_PREFIX}{scenario}",
         run,
-        LONG_DEADLINE if takes_long else DEADLINE,
+        DEADLINE,
         needs,
         binaries=True,
         lab=lab_of_scenario(scenario),
@@ -154,18 +154,18 @@ def scenarios() -> list[str]:
 
 def every_stage() -> list[Stage]:
     return [
-        Stage("lint", _lint, LONG_DEADLINE, tests=False, beside=True, first=True),
+        Stage("lint", _lint, DEADLINE, tests=False, beside=True, first=True),
         # Its daemons must answer within a second, so it runs at normal priority.
-        Stage("unit", _pytest(*AT_A_TIME, "tests/unit", "tests/simulator"), LONG_DEADLINE, (VENV, TOOL, KAFKA)),
-        Stage("sanity", sanity.check, LONG_DEADLINE, beside=True, first=True),
+        Stage("unit", _pytest(*AT_A_TIME, "tests/unit", "tests/simulator"), DEADLINE, (VENV, TOOL, KAFKA)),
+        Stage("sanity", sanity.check, DEADLINE, beside=True, first=True),
         # It takes half a minute, and another half to install a browser that no other stage needs.
         Stage("browser", _pytest("tests/browser"), 600, (VENV, BROWSER), on_request=True),
         # About 100 s of processor time per ansible-core if its tools aren't installed yet, which is too much for CI.
         Stage("sanity-cores", sanity.check_other_cores, 1200, (VENV, CORES), on_request=True),
         Stage("build", artifact.check, DEADLINE, (VENV, CORES), tests=False, beside=True, first=True),
         # Only real data nodes use a real Kafka.
-        Stage("contract", _contract, 900, (VENV, TOOL, KAFKA) if os.environ.get("HORAE_DB_BIN") else (VENV, TOOL), binaries=True),
-        Stage("hosts", _pytest("tests/hosts"), 900, (VENV, ENGINE), lab=Lab("hosts-daemon"), beside=True, min_seconds_left=NEEDS),
+        Stage("contract", _contract, DEADLINE, (VENV, TOOL, KAFKA) if os.environ.get("HORAE_DB_BIN") else (VENV, TOOL), binaries=True),
+        Stage("hosts", _pytest("tests/hosts"), DEADLINE, (VENV, ENGINE), lab=Lab("hosts-daemon"), beside=True, min_seconds_left=NEEDS),
         *map(_molecule, scenarios()),
     ]
 

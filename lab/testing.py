@@ -16,7 +16,7 @@ from pathlib import Path
 from types import FrameType
 from typing import IO, Optional
 
-from lab import binaries, engine, environment, hosts, load, priority, reports, stages, watched
+from lab import binaries, engine, environment, hosts, priority, reports, stages, watched
 from lab.console import LabError, announce
 from lab.context import Context
 from lab.paths import ROOT
@@ -26,8 +26,6 @@ BYTECODE = ROOT / "build" / "code" / "hosts"
 # The time limit of one run. The variable can set an earlier end, in seconds since 1970, so that several runs share a limit.
 MINUTES = 68
 DEADLINE_VARIABLE = "LAB_DEADLINE"
-# To start another stage, this share of the processors' time must be idle over this number of seconds.
-IDLE_SECONDS, IDLE_SHARE = 120, 0.15
 _BUILDING = threading.Lock()
 
 
@@ -127,11 +125,9 @@ def _in_lanes(
 ) -> tuple[list[reports.Outcome], Mapping[str, str]]:
     """Run two stages at a time: a stage that measures, and another at low priority.
     Return the outcomes in the order in which the stages ended, and the stages left out with the reasons.
-    A third stage starts if enough processor time is idle, but not while stages without hosts run, and not on a slow machine: there, an idle cluster takes
-    a third of a processor, so that three stages at once end later than one after the other.
+    Don't add a third: on a slow machine an idle cluster takes half a processor, and three clusters leave no time for the playbooks.
     After a failure no further stage starts, unless `keep_going` is set.
     """
-    busy = {stage.name for stage in chosen if stage.lab is None or stage.first}
     measuring = Queue([stage for stage in chosen if not stage.beside], deadline)
     others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, bool(stage.min_seconds_left), not stage.long)), deadline)
     outcomes: list[reports.Outcome] = []
@@ -140,26 +136,12 @@ def _in_lanes(
     def over() -> bool:
         return watched.stopped.is_set() or not keep_going and any(outcome.problem for outcome in outcomes)
 
-    def begin_one(*queues: Queue) -> bool:
-        """Run the next stage to its end. Return False if there is none."""
-        stage = next((stage for queue in queues if (stage := queue.take())), None)
-        if stage:
-            outcomes.append(run_one(stage))
-        return stage is not None
-
     def lane(*queues: Queue) -> None:
-        while not over() and begin_one(*queues):
-            pass
+        while not over() and (stage := next(filter(None, (queue.take() for queue in queues)), None)):
+            outcomes.append(run_one(stage))
 
-    def later() -> None:
-        while not over() and others:
-            if busy - {outcome.stage for outcome in outcomes}:
-                watched.stopped.wait(watched.POLL_SECONDS)
-            elif load.idle(IDLE_SECONDS) > IDLE_SHARE:
-                begin_one(others)
-
-    with ThreadPoolExecutor(3) as pool:
-        lanes = [pool.submit(lane, measuring, others), pool.submit(lane, others), pool.submit(later)]
+    with ThreadPoolExecutor(2) as pool:
+        lanes = [pool.submit(lane, measuring, others), pool.submit(lane, others)]
         try:
             for one in lanes:
                 one.result()

@@ -15,7 +15,8 @@ from tests.support.site import Site, Variables
 
 # Maps (inventory host, unit) to the unit's process.
 Processes = Mapping[tuple[str, str], Process]
-TIMEOUT = 420
+# Only ends a playbook that hangs. On a slow machine, at low priority, a roll of six hosts can take seven minutes.
+TIMEOUT = 900
 # Playbooks that don't apply changes of the inventory.
 LOOKING = ("status", "preflight", "plan", "report")
 

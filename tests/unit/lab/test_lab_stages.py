@@ -20,7 +20,6 @@ from lab import (
     dockerd,
     engine,
     environment,
-    load,
     packages,
     priority,
     recipe,
@@ -57,7 +56,6 @@ def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.Mon
     monkeypatch.setattr(environment, "ensure", lambda *_: pathlib.Path(sys.executable).parent)
     monkeypatch.setattr(testing, "REPORTS", tmp_path)
     monkeypatch.setattr("signal.signal", lambda *_: None)
-    monkeypatch.setattr(load, "idle", lambda _seconds: 1.0)
     monkeypatch.delenv(testing.DEADLINE_VARIABLE, raising=False)
     return monkeypatch
 
