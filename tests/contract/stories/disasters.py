@@ -77,6 +77,8 @@ def members_wiped(stage: Any) -> Seen:
     seen["same map"] = cluster.view() == before
     # The emptiest shard gets the next table. According to the restored metadata, this is the shard that has since received another table.
     seen["a new table"] = re.findall(r"Shard version mismatch, shard_info:ShardInfo \{.*?\}, expect version:\d+", cluster.sql(0, CREATE % "new").text)
+    # On a slow machine the members are away for so long that the node loses its locks, ends and starts again.
+    seen["its node restarted"] = any(node.restarts for index, node in enumerate(cluster.nodes) if 0 in cluster.mapped_to(index))
     return seen
 
 
