@@ -78,14 +78,14 @@ _TEXTS: dict[str, tuple[Callable[[str], bool], str]] = {
 def wanted(key: Key) -> str:
     """Describe the values that the key accepts."""
     if key.type in _TEXTS:
-        return _TEXTS[key.type][1] + (" that is not empty" if key.filled and key.type == "text" else "")
+        return "a text of one or more characters" if key.filled and key.type == "text" else _TEXTS[key.type][1]
     if key.type == "choice":
         return "one of %s%s" % (", ".join(key.choices), "" if key.any_case else " (case counts)")
     words = {
         "bool": "true or false",
         "float": "a number" + _range(key),
         "size": "a size: a number of bytes, or a text such as 64MiB (case counts)",
-        "texts": "a list of texts" + (" that is not empty" if key.filled else ""),
+        "texts": "a list of one or more texts" if key.filled else "a list of texts",
         "u32s": "a list of whole numbers",
     }
     return words.get(key.type) or "a whole number" + _range(key)
