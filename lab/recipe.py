@@ -93,6 +93,8 @@ chmod 0440 "$root/etc/sudoers.d/lab"
 cat > "$root/etc/systemd/system/lab-boot-id.service" <<'END'
 {BOOT_ID_UNIT}END
 chroot "$root" systemctl enable lab-boot-id.service
+# firewalld pulls in pam_systemd, which would start a second systemd for every ssh login.
+sed -i '/pam_systemd/d' "$root/etc/pam.d/common-session"
 chroot "$root" systemctl set-default multi-user.target
 chroot "$root" systemctl enable ssh.service
 chroot "$root" systemctl disable etcd.service haproxy.service firewalld.service
