@@ -59,8 +59,8 @@ def run(
     that contains this text, or for which this function returns True.
     """
     fatal = (lambda line: kill_at in line) if isinstance(kill_at, str) else kill_at
-    # A process that a shell has started in the background ignores Ctrl-C.
-    command = [*prefix, "env", "--default-signal=INT", "ansible-playbook", "-i", str(inventory), playbook, *arguments]
+    # Tests send these signals, which a process ignores if it was started in the background or with nohup.
+    command = [*prefix, "env", "--default-signal=INT,HUP", "ansible-playbook", "-i", str(inventory), playbook, *arguments]
     if variables:
         command += ["--extra-vars", json.dumps(dict(variables))]
     with tempfile.NamedTemporaryFile("r", prefix="horae-count-") as log:
