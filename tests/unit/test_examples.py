@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 
@@ -20,6 +21,7 @@ from tests.support.playbook import ROOT
 WORKED = [block for block in manual.blocks() if block.page == "install.md" and block.file]
 VARIABLES = [block for block in manual.blocks("yaml") if block not in WORKED and not block.text.startswith("plugin:")]
 COMMANDS = [shlex.split(line) for block in manual.blocks("sh") for line in block.text.splitlines() if re.match(r"\S*ansible-playbook ", line)]
+INSTALLATIONS = [block for block in manual.blocks("sh") if "ansible-galaxy" in block.text]
 # Names of tables, metrics and modules that look like variables.
 OTHER_NAMES = re.compile(r"horaedb_(cluster|cluster_smoke\w*|shard_keeper_\w+)$|horaemeta_leader$")
 
@@ -56,6 +58,18 @@ class Folder:
 @pytest.fixture
 def folder(tmp_path):
     return Folder(tmp_path)
+
+
+@pytest.mark.parametrize("block", INSTALLATIONS, ids=str)
+def test_the_collection_is_installed_from_a_clone(folder, block):
+    """Breaks when ansible-galaxy reads the clone's ansible.cfg, and tries to install the collection over the clone."""
+    for name in ("ansible.cfg", "galaxy.yml", "README.md", "meta/runtime.yml", "inventories/cluster/hosts.yml"):
+        folder.write("clone/" + name, (ROOT / name).read_text())
+    shutil.copytree(ROOT / ".collections", folder.path / "clone/.collections", symlinks=True)
+    prepare = "unset ANSIBLE_COLLECTIONS_PATH; rm ansible.cfg; cd clone; git init; git add .; git -c user.name=a -c user.email=a@example.com commit -m a"
+    commands = [line for line in block.text.splitlines() if not line.startswith(("python3 ", "pip ", "editor ", "ansible-playbook "))]
+    folder.run("bash", "-ec", "\n".join([prepare, *commands]))
+    assert (folder.path / ".ansible/collections/ansible_collections/horaedb/cluster/MANIFEST.json").exists()
 
 
 def test_the_worked_inventory_is_valid_with_its_vault(folder):
