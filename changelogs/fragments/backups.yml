@@ -8,3 +8,5 @@ bugfixes:
   - restore.yml, restore_data.yml, repair.yml - a table that only HoraeMeta lists no longer keeps its shard from opening.
   - backup_data.yml - refuses a target on the system disk or the data disk, unless ``horaedb_data_backup_same_disk`` is true.
   - backup.yml, restore.yml, report.yml, support.yml - relative paths start in the working directory.
+  - backup.yml - the copy on the controller is readable only by its owner, and the run prints its name.
+  - restore.yml - no longer leaves a second journal entry that appears as interrupted.

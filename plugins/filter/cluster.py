@@ -194,7 +194,9 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
         for name, (_host, source) in names.items()
     ]
     end = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"
-    return {"host": "", "path": "", "refusal": "\n".join(["%s. No host has been touched. The one with the most changes comes first:" % begin, *lines, end])}
+    # The last message of the run repeats only the first line.
+    headline = "%s. No host has been touched. Add one of the options that the task \"Require a source for the restore\" lists." % begin
+    return {"host": "", "path": "", "refusal": "\n".join([headline, "The source with the most changes comes first:", *lines, end])}
 
 
 def hosts_of_other_groups(groups: Mapping[str, list[str]], members: str, nodes: str) -> list[dict[str, str]]:

@@ -53,9 +53,10 @@ def test_wiped_members_are_restored_from_a_backup(
     view, began = cluster.assert_whole(), time.monotonic()
     # A snapshot can contain the lock of an operation that has ended by the time of the restore.
     keys.put_lock(FOREIGN, 300)
-    operator.done("backup", extra={"horaedb_cluster_backup_dir": str(tmp_path)})
+    saved = operator.done("backup", extra={"horaedb_cluster_backup_dir": str(tmp_path)})
     keys.delete_below(LOCK)
     [backup] = tmp_path.glob("*.snapshot")
+    assert str(backup) in saved.output and backup.stat().st_mode & 0o077 == 0
     described = backup.with_suffix(".json").read_text()
     assert "canary" not in described and "HORAE_TEST_PASSWORD" in described
     description = json.loads(described)

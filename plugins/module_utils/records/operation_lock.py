@@ -99,7 +99,8 @@ class OperationLock:
             return self._file_lock.take(operation, ttl, take_over)
         # The holder of the file lock may have created this cluster, and still be working on it.
         self._file_lock.refuse_others(operation, take_over)
-        held = self._etcd_lock.take(operation, ttl, take_over)
+        # A restore acquires the file first. The start time in the file is part of the journal entry's key.
+        held = self._etcd_lock.take(self._file_lock.held_by(operation) or operation, ttl, take_over)
         self._journal.open(held)
         return held
 
@@ -251,10 +252,12 @@ class FileLock:
         with contextlib.suppress(FileNotFoundError), self._opened(os.O_RDONLY) as descriptor:
             self._refuse(_read(descriptor), operation, take_over)
 
-    def held_by(self, operation: Operation) -> bool:
+    def held_by(self, operation: Operation) -> Optional[Operation]:
+        """Return the operation with its original start time if it holds the lock, or None."""
         with contextlib.suppress(FileNotFoundError), self._opened(os.O_RDONLY) as descriptor:
-            return _read(descriptor).get("id") == operation.id
-        return False
+            found = _read(descriptor)
+            return Operation.from_dict(found) if found.get("id") == operation.id else None
+        return None
 
     def release(self, operation: Operation) -> None:
         with contextlib.suppress(FileNotFoundError), self._opened(os.O_RDWR) as descriptor:

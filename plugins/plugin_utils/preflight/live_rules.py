@@ -92,7 +92,7 @@ def _changed(entry: ClusterEntry, wanted: object, real: object, variable: str) -
     if wanted != real:
         yield (
             (),
-            "the cluster %s has %s, but the inventory has %s. HoraeMeta ignores such a change." % (entry.name, real, wanted),
+            "%s is %s, but the cluster %s was created with %s. HoraeMeta ignores such a change." % (variable, wanted, entry.name, real),
             "Set %s back to %s. A cluster with another value is a new cluster." % (variable, real),
         )
 

@@ -27,7 +27,7 @@ SCHEMA = 1
 
 # Kind of problem -> remedy. The texts of other kinds contain their remedy.
 REMEDIES = {
-    checks.SILENT: "Check its log on that host. horaedb.cluster.site starts stopped daemons.",
+    checks.SILENT: "Check its log on that host. horaedb.cluster.site starts stopped daemons. If a disk is lost, see docs/troubleshooting.md#disasters.",
     checks.MEMBER: "Check HoraeMeta's log on that host. If the member has lost its disk, run horaedb.cluster.replace_member.",
     checks.STRANGER: "Remove it with horaedb.cluster.remove_member, or add its host to the group horaemeta.",
     checks.LEADER: "An election takes up to 16 s. Run this again.",

@@ -62,5 +62,5 @@ def _what(result: Mapping[str, Any]) -> str:
     if not result.get("before"):
         return "install and start"
     if result.get("stale"):
-        return "give another program or configuration to"
+        return "change the program or configuration of"
     return "start" if result.get("running") is None else "restore files of"

@@ -7,6 +7,11 @@
       ansible.builtin.fetch: {src: "{{ __horaemeta_backup.src }}", dest: "{{ __horaemeta_backup.dest }}.snapshot", flat: true}
       delegate_to: "{{ __horaemeta_backup.host }}"
 
+    - name: Make the copy private
+      ansible.builtin.file: {path: "{{ __horaemeta_backup.dest }}.snapshot", mode: "0600"}
+      delegate_to: localhost
+      become: false
+
     # The snapshot itself doesn't contain the hosts, addresses, versions and configurations of its cluster.
     - name: Read the cluster
       horaedb.cluster.cluster_info: {topology: "{{ lookup('horaedb.cluster.run', 'topology') }}", journal: 10}
@@ -19,3 +24,6 @@
         mode: "0600"
       delegate_to: localhost
       become: false
+
+    - name: Show the name of the copy
+      horaedb.cluster.show: {text: "Saved {{ __horaemeta_backup.dest }}.snapshot"}

@@ -258,6 +258,14 @@ def test_whoever_made_the_cluster_keeps_it_until_the_end(lock: OperationLock) ->
     lock.acquire_lock(BOB, lives=True)
 
 
+def test_a_restore_has_one_journal_entry(lock: OperationLock, cluster: Topology) -> None:
+    """Breaks when the lock in the restored etcd gets a new start time, and its entry stays open forever."""
+    lock.acquire_lock(ANN, lives=False)
+    lock.acquire_lock(replace(ANN, since="2026-11-24T10:01:30Z"), lives=True)
+    lock.release_lock(ANN, journal.OK, "", {}, {})
+    assert [(entry.operation, entry.result) for entry in journal.Journal(cluster).entries()] == [(ANN, journal.OK)]
+
+
 class Restarting:
     """A member's client port that nobody listens on for a moment, as when systemd starts the process again. It is held meanwhile, so that nobody takes it."""
 
