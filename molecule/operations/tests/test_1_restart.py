@@ -129,5 +129,5 @@ def test_nothing_is_restarted_while_something_is_missing(
         operator.refused("restart", "--limit", unit, extra={"operation_timeout": 25}, watch=stop, expect=(expect,))
         until(lambda: keys.differs(view), 15)
     # A data node that starts with almost expired shard locks panics once, so its process is read after it serves again.
-    assert cluster.assert_whole(45) == view
+    assert cluster.assert_whole(30) == view
     assert replaced(before, running()) == {(host, unit)} - ({(host, "horaemeta")} if hangs.CHANCE else set())
