@@ -61,7 +61,7 @@ def on_controller(src: str, find_needle: FindNeedle) -> str:
     try:
         return str(find_needle("files", src))
     except AnsibleError:
-        raise Refused("the file %s doesn't exist on the controller, where the current directory is %s." % (src, os.getcwd())) from None
+        raise Refused("the file %s doesn't exist on the controller. Relative paths start in %s." % (src, os.getcwd())) from None
 
 
 @contextlib.contextmanager
