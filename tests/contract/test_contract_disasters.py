@@ -24,7 +24,7 @@ def test_a_snapshot_brings_all_metadata_back_under_running_data_nodes(told: Any)
 @told_by(members_wiped)
 def test_a_shard_that_changed_since_the_snapshot_takes_no_table_before_its_node_restarts(told: Any) -> None:
     """Breaks when the simulator accepts a table that the real daemon refuses: a restore that doesn't restart the data nodes would then seem complete."""
-    assert told["a new table"] or told["its node restarted"]
+    assert told["a new table"]
 
 
 @told_by(quorum_gone_for_good)

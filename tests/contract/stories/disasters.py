@@ -61,7 +61,8 @@ def aftermath(cluster: Cluster, tables: List[str], seen: Seen) -> Seen:
 def members_wiped(stage: Any) -> Seen:
     """HoraeMeta loses all its data while the data nodes keep running. A snapshot restores it."""
     seen: Seen = {}
-    cluster = stage.cluster().start()
+    # The locks must outlast the story. A shard that loses its lock is opened again, with the restored version.
+    cluster = stage.cluster(lock_ttl=600).start()
     tables = table_per_shard(cluster)
     seen["written"] = write(cluster, tables, 2)
     settle(cluster)
@@ -77,8 +78,6 @@ def members_wiped(stage: Any) -> Seen:
     seen["same map"] = cluster.view() == before
     # The emptiest shard gets the next table. According to the restored metadata, this is the shard that has since received another table.
     seen["a new table"] = re.findall(r"Shard version mismatch, shard_info:ShardInfo \{.*?\}, expect version:\d+", cluster.sql(0, CREATE % "new").text)
-    # On a slow machine the members are away for so long that the node loses its locks, ends and starts again.
-    seen["its node restarted"] = any(node.restarts for index, node in enumerate(cluster.nodes) if 0 in cluster.mapped_to(index))
     return seen
 
 
