@@ -31,7 +31,7 @@
       check_mode: false
     - name: Plan the firewall rules
       ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: plan}
-      when: preflight_result.access.firewall
+      when: preflight_result.access.may_open_ports
     - name: Test the connections between the hosts
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: test_connections}
     - {name: Show the report, horaedb.cluster.show: {text: "{{ __preflight_report.text }}"}, run_once: true}

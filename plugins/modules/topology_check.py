@@ -349,8 +349,8 @@ start_over:
 access:
   description:
     - The work for the role C(horaedb.cluster.access). Needs O(states).
-    - C(firewall) is true if any host has or gets firewall rules. C(selinux) and C(https) are lists of hosts. C(users_file) is true if the operator
-      provides the file of users.
+    - C(firewall) is true if any host has or gets firewall rules, and C(may_open_ports) if they can open a firewall that is already active.
+    - C(selinux) and C(https) are lists of hosts. C(users_file) is true if the operator provides the file of users.
   returned: with O(live)
   type: dict
   version_added: 0.6.0

@@ -31,6 +31,11 @@ class Host:
         return bool(self.wanted.firewall) or "rules" in self.present or (self.wanted.open_ports and has_other_firewall)
 
     @property
+    def may_open_ports(self) -> bool:
+        """True if the host has a firewall that the new rules can open. A first table only closes ports."""
+        return self.needs_rules and not {"ufw", "firewalld", "rules"}.isdisjoint(self.present)
+
+    @property
     def may_be_blocked(self) -> bool:
         """True for a new host, and for a host with a new address."""
         return self.needs_rules and (not self.has_daemon or ("rules" in self.present and "admitted" not in self.present))
@@ -46,6 +51,7 @@ def needs(topology: Topology, hosts: Mapping[str, Host]) -> dict[str, Any]:
     """Return the result `access` of the module topology_check."""
     return {
         "firewall": any(host.needs_rules for host in hosts.values()),
+        "may_open_ports": any(host.may_open_ports for host in hosts.values()),
         "selinux": [name for name, host in hosts.items() if "selinux" in host.present],
         "https": [name for name, host in hosts.items() if topology.node(name) and (host.wanted.has_tls or "https" in host.present)],
         "users_file": any(node.users_file not in ("", USERS_FILE) for node in topology.nodes),

@@ -1,7 +1,7 @@
 ---
 - name: Plan the firewall rules
   ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: plan}
-  when: preflight_result.access.firewall
+  when: preflight_result.access.may_open_ports
 
 - name: Test the connections between the hosts
   ansible.builtin.import_tasks: test_connections.yml

@@ -134,3 +134,10 @@ def test_unprotected_ports_are_a_finding_until_the_operator_decides(firewall, pr
 def test_only_new_hosts_and_new_addresses_may_be_blocked(present, has_daemon, expected):
     """Breaks when a cluster behind the operator's own ufw rules can't be started without a dead member."""
     assert access_needs.Host(Access.from_variables(access_rules.VARIABLES), present, has_daemon).may_be_blocked == expected
+
+
+@pytest.mark.parametrize(("present", "expected"), [([], False), (["selinux"], False), (["ufw"], True), (["firewalld"], True), (["rules", "table"], True)])
+def test_only_an_active_firewall_can_be_opened(present, expected):
+    """Breaks when preflight refuses a port that the new rules would open, or plans rules on bare hosts, which delays a refusal by 4 s."""
+    host = access_needs.Host(Access.from_variables({**access_rules.VARIABLES, **FIREWALL}), present, has_daemon=False)
+    assert access_needs.needs(good(), {"meta1": host})["may_open_ports"] == expected
