@@ -104,7 +104,7 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("arguments", nargs=argparse.REMAINDER)
     command.set_defaults(run=_tool)
 
-    commands.add_parser("demo", help="six hosts with a whole cluster on them, and a query to paste").set_defaults(run=_demo)
+    commands.add_parser("demo", help="deploy a cluster on six hosts, and print a query").set_defaults(run=_demo)
 
     command = commands.add_parser("test", help="run all tests, or some stages of them")
     command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; default: all")
@@ -116,13 +116,13 @@ def _parser() -> argparse.ArgumentParser:
 
     commands.add_parser("docs", help="write the reference of modules and roles into build/docs").set_defaults(run=_docs)
 
-    commands.add_parser("clean", help="remove everything that the other commands made").set_defaults(run=_clean)
+    commands.add_parser("clean", help="remove everything that the other commands created").set_defaults(run=_clean)
 
-    command = commands.add_parser("image", help="make the image of a lab host")
+    command = commands.add_parser("image", help="build the image of a lab host")
     distro(command)
     command.set_defaults(run=_image)
 
-    command = commands.add_parser("up", help="bring a lab to exactly these hosts and write its inventory")
+    command = commands.add_parser("up", help="create a lab with exactly these hosts, and write its inventory")
     command.add_argument("name")
     command.add_argument("--host", action="append", default=[], metavar="NAME:GROUP,...", help="a host and its inventory groups; repeat it")
     command.add_argument("--without-python", action="append", default=[], metavar="NAME", help="remove Python from this host; repeat it")

@@ -66,7 +66,7 @@ def _play(playbook: Path, bin_folder: Path, variables: Mapping[str, str]) -> Non
     announce(f"\n$ ansible-playbook -i {INVENTORY.parent.relative_to(ROOT)} {playbook.relative_to(ROOT)}")
     done = subprocess.run(command, cwd=ROOT, env=variables, check=False)
     if done.returncode != 0:
-        raise LabError(f"{playbook.relative_to(ROOT)} failed; the hosts are still there: `python3 -m lab list`, and `make demo` goes on from here")
+        raise LabError(f"{playbook.relative_to(ROOT)} failed; the hosts are still there: `python3 -m lab list`, and `make demo` resumes from here")
 
 
 def run() -> None:

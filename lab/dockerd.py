@@ -118,7 +118,7 @@ def stop_if_started_here() -> str:
         return "no engine was started by the lab"
     others = _foreign_objects()
     if others:
-        return f"dockerd (pid {pid}) goes on: it has what is not of this checkout's labs: {others}"
+        return f"dockerd (pid {pid}) keeps running, because it has objects that don't belong to this checkout's labs: {others}"
     os.kill(pid, signal.SIGTERM)
     wait_until(lambda: f"dockerd (pid {pid}) has not stopped" if _started_here() else None, STOP_TIMEOUT)
     PID_FILE.unlink()

@@ -101,7 +101,7 @@ def _missing_packages(purpose: str, parts: Collection[str], distro: str) -> dict
     if TOOL in parts and shutil.which("ip") is None:
         missing["iproute2"] = "the contract tests make a network of their own"
     if BROWSER in parts and shutil.which("chromium") is None:
-        missing["chromium"] = "looks at the page that report.yml makes"
+        missing["chromium"] = "tests the page that report.yml writes"
     if REGISTRY in parts and shutil.which("skopeo") is None:
         missing["skopeo"] = "the collection pulls images with it"
     return missing

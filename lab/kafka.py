@@ -39,14 +39,14 @@ def ensure() -> None:
     if can_run():
         return
     if not _has_java() or shutil.which("mvn") is None:
-        announce(f"no real Kafka on this machine, which needs java ({OLDEST_JAVA} or newer) and mvn: the tests take a double of it")
+        announce(f"no real Kafka on this machine, which needs java ({OLDEST_JAVA} or newer) and mvn: the tests use a fake broker")
         return
     with locked("kafka"):
         if not JARS.is_dir():
             try:
                 _fetch(JARS)
             except LabError as error:
-                announce(f"no real Kafka, because its jars can't be fetched; the tests take a double of it. {error}")
+                announce(f"no real Kafka, because its jars can't be fetched; the tests use a fake broker. {error}")
 
 
 def _fetch(target: Path) -> None:

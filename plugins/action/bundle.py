@@ -81,8 +81,8 @@ class ActionModule(ActionBase):
         engines = [host for host in hosts if read.of(host, {method: "binary"})[method] != "binary"]
         if engines:
             raise Refused(
-                "%s: a bundle carries programs, and %s would need the image itself. Save it with skopeo copy docker://... oci-archive:..., take it "
-                "along, and name it in %s_binary; or use -e %s=binary." % (method, ", ".join(engines), role, method)
+                "%s: a bundle carries programs, and %s would need the image itself. Save it with skopeo copy docker://... oci-archive:..., copy it to "
+                "the site, and set it in %s_binary; or use -e %s=binary." % (method, ", ".join(engines), role, method)
             )
         found = wanted(read, role, hosts)
         if not found:

@@ -93,7 +93,7 @@ class ActionModule(ActionBase):
         result = self._module(args, task_vars)
         if result.pop("needs", None):
             names = ", ".join("%s (for %s)" % (p["name"], p["provides"]) for p in args.get("packages") or ())
-            raise Refused("packages: what they should provide is still missing after they were installed: %s. Correct provides." % names)
+            raise Refused("packages: these paths are still missing after the installation: %s. Correct the option provides." % names)
         if installed:
             result["changed"] = True
             result["steps"] = ["install package %s" % name for name in installed] + list(result.get("steps") or ())

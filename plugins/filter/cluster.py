@@ -212,7 +212,7 @@ def hosts_of_other_groups(groups: Mapping[str, list[str]], members: str, nodes: 
         others = [host for host in there if host not in wanted]
         if others:
             raise AnsibleFilterError(
-                "%s is %s, and the group %s has other hosts as well (%s), which the playbooks would take for this cluster's. Name that group otherwise."
+                "%s is %s, and the group %s has other hosts as well (%s), which the playbooks would treat as hosts of this cluster. Rename that group."
                 % (variable, named, ours, ", ".join(others))
             )
         found += [{"host": host, "group": ours} for host in wanted if host not in there]

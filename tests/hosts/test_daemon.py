@@ -144,7 +144,7 @@ DRIFTS = [
 ]
 
 
-def test_what_was_changed_by_hand_is_seen_and_mended(tiny: Daemon) -> None:
+def test_manual_changes_are_found_and_reverted(tiny: Daemon) -> None:
     """Breaks when the check by shell command misses a change, or starts the module although nothing has changed."""
     wanted = {"state": "restarted", "links": [{"path": "/etc/%s.link" % tiny.name, "target": "@current@/tinyd.toml"}]}
     first = tiny.run(**wanted)
@@ -157,7 +157,7 @@ def test_what_was_changed_by_hand_is_seen_and_mended(tiny: Daemon) -> None:
     assert again == dict(first, changed=False, started=False, steps=[], before=first["after"]), "as the module itself would have answered"
 
 
-def test_what_somebody_is_at_work_on_is_not_taken_for_done(tiny: Daemon) -> None:
+def test_a_change_in_progress_is_not_reported_as_complete(tiny: Daemon) -> None:
     """Breaks when the check by shell command ignores the lock of a module whose controller has died."""
     tiny.run()
     holder = "holds-%s" % tiny.name
@@ -245,7 +245,7 @@ systemd-run --quiet --property=RuntimeMaxSec=60 --unit=killer-%s sh /run/killer"
     assert tiny.generations == [result["generation"]]
 
 
-def test_drift_is_mended(tiny: Daemon) -> None:
+def test_drift_is_corrected(tiny: Daemon) -> None:
     first = tiny.run()
     tiny.host.shell("echo 'mode = \"never\"' >> %s/current/tinyd.toml; rm /etc/sysusers.d/%s.conf" % (tiny.root, tiny.name))
     tiny.host.shell("sed -i s/RestartSec=1s/RestartSec=9s/ /etc/systemd/system/%s.service" % tiny.name)
@@ -264,7 +264,7 @@ def test_a_full_disk(tiny: Daemon, tmp_path: pathlib.Path) -> None:
     tiny.host.shell("mkdir %s && mount -t tmpfs -o size=4m tmpfs %s" % (tiny.root, tiny.root))
     first = tiny.run()
     binary = {"name": "tinyd", "src": str(big)}
-    assert "/opt/%s has 4.0 MiB free and 7.0 MiB are wanted: make room there" % tiny.name in tiny.fail(binary=binary)
+    assert "/opt/%s has 4.0 MiB free, but 7.0 MiB are needed" % tiny.name in tiny.fail(binary=binary)
     tiny.host.shell("fallocate -l 3500k %s/filler" % tiny.root)
     half = tmp_path / "half"
     half.write_text((HERE / "tinyd").read_text() + "#" * (1 << 20))

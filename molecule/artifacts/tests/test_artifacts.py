@@ -32,7 +32,7 @@ def by_tag(reference: str) -> str:
 
 
 @pytest.mark.usefixtures("untouched")
-def test_check_mode_knows_what_a_tag_means(operator: Operator, first: Any) -> None:
+def test_check_mode_resolves_a_tag(operator: Operator, first: Any) -> None:
     """Breaks when check mode changes a host, or doesn't warn about a tag and name the digest to use instead."""
     tags = {name: by_tag(reference) for name, reference in first.references.items()}
     run = operator.done("site", "--check", "--diff", **registry.variables(tags))
@@ -42,7 +42,7 @@ def test_check_mode_knows_what_a_tag_means(operator: Operator, first: Any) -> No
         assert "[artifact.source]" in output and "write %s." % reference in output, run.output
 
 
-def test_a_cluster_out_of_a_registry(operator: Operator, cluster: Cluster, shop: Registry, first: Any, on: Callable[[str], Any]) -> None:
+def test_a_cluster_is_deployed_from_a_registry(operator: Operator, cluster: Cluster, shop: Registry, first: Any, on: Callable[[str], Any]) -> None:
     """Breaks when the running program isn't the one in the image, or when a second run needs the registry again."""
     run = operator.done("site", **registry.variables(first.references))
     assert "artifact.source" not in run.output, "a digest needs no warning:\n" + run.output
@@ -112,12 +112,12 @@ def test_a_registry_that_dies_in_the_middle_of_a_pull(operator: Operator, shop: 
     """Breaks when a partial image is kept for the next run. The registry sends the manifest and part of a 2 MB layer."""
     with registry.cut(shop, 500_000) as proxy:
         dying = second.references[DB].replace(shop.host, proxy.host)
-        refused(operator, "it broke off in the middle: try again", **registry.variables({**second.references, DB: dying}))
+        refused(operator, "the transfer was interrupted: try again", **registry.variables({**second.references, DB: dying}))
         assert proxy.left <= 0, "the download was too short to be interrupted"
 
 
 @pytest.mark.usefixtures("rows", "untouched")
-def test_a_login_that_is_wrong(operator: Operator, locked_shop: Registry, second: Any) -> None:
+def test_a_wrong_login_is_refused(operator: Operator, locked_shop: Registry, second: Any) -> None:
     reference = locked_shop.push(second.layouts[DB], DB, "v2")
     login = {"horaedb_cluster_registry_username": USER, "horaedb_cluster_registry_password": "wrong-canary"}
     run = refused(operator, "it requires a login: set horaedb_cluster_registry_username", **login, **registry.variables({DB: reference}))

@@ -125,7 +125,7 @@ def test_a_port_in_use_costs_no_shard(operator: Operator, cluster: Cluster, mach
     assert operator.done("site").changed == 0
 
 
-def test_a_balancer_takes_the_place_of_the_proxies(operator: Operator, load: Load, cluster: Cluster, machines: Machines) -> None:
+def test_a_balancer_replaces_the_proxies(operator: Operator, load: Load, cluster: Cluster, machines: Machines) -> None:
     """Breaks when a data node loses HoraeMeta during the change in either direction, or when the leftover proxies aren't reported."""
     view, proxy = cluster.assert_whole(), machines.on("db1")
     # Like a proxy, but reachable from all hosts.

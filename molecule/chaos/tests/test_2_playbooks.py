@@ -31,7 +31,7 @@ def replaced(before: Processes, after: Processes, unit: str) -> set[str]:
 
 
 @pytest.mark.only_with("HORAE_FAULTS")
-def test_a_roll_stops_when_something_else_is_gone(
+def test_a_roll_stops_when_another_daemon_fails(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
     """Breaks when a rolling restart continues while a member or data node is down: the next stop would cost the quorum, or the shards of a second node."""
@@ -117,7 +117,7 @@ def test_a_full_disk_stops_an_upgrade_before_anything_is_restarted(
     cluster.assert_whole()
 
 
-def test_a_node_that_comes_up_with_a_wrong_configuration_is_put_back(
+def test_a_node_with_a_wrong_configuration_is_rolled_back(
     operator: Operator, cluster: Cluster, load: Load, running: Callable[[], Processes]
 ) -> None:
     """Breaks when a second node gets the bad configuration, or when the first one isn't rolled back before its shards are forgotten."""
@@ -133,7 +133,7 @@ def test_a_node_that_comes_up_with_a_wrong_configuration_is_put_back(
     assert cluster.assert_whole() == view
 
 
-def test_a_configuration_edited_by_hand_is_found_and_put_right(
+def test_a_configuration_edited_by_hand_is_restored(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, on: Callable[[str], Any], away: float
 ) -> None:
     """Breaks when the keepers give up on a node that restarts repeatedly, or when site.yml can't correct the edited file."""

@@ -90,7 +90,7 @@ def test_a_member_that_hangs_in_its_container_is_killed_there(cluster: Cluster, 
     rows.assert_kept()
 
 
-def test_a_container_may_do_nothing_that_its_daemon_does_not_need(on: Callable[[str], Any]) -> None:
+def test_a_container_has_only_the_privileges_that_it_needs(on: Callable[[str], Any]) -> None:
     """Breaks when the container lacks a sandbox setting of the unit, or when the unit's limits don't apply to the daemon."""
     for daemon in DAEMONS:
         pid = daemon_pid(on("one"), daemon)
@@ -103,7 +103,7 @@ def test_a_container_may_do_nothing_that_its_daemon_does_not_need(on: Callable[[
         assert [mount[5].split(",")[0] for mount in mounts if mount[4] == "/"] == ["ro"], "the image can be written to"
 
 
-def test_its_output_is_in_the_unit_s_log(on: Callable[[str], Any]) -> None:
+def test_the_container_logs_to_the_file_of_the_unit(on: Callable[[str], Any]) -> None:
     """Breaks when podman stores the daemon's output, which contains secrets, or when the daemon owns its log file."""
     for daemon in DAEMONS:
         log = on("one").file("/var/log/%s/%s.log" % (daemon, daemon))
@@ -119,7 +119,7 @@ def test_a_second_run_changes_nothing_and_sends_nothing(operator: Operator) -> N
     assert run.executions["one", "horaedb.cluster.daemon"] == 0, run.executions
 
 
-def test_secrets_are_root_s_and_the_daemon_s(on: Callable[[str], Any], cluster: Cluster) -> None:
+def test_only_root_and_the_daemon_can_read_secrets(on: Callable[[str], Any], cluster: Cluster) -> None:
     """Breaks when a secret is in podman's command line, or in a file of podman that other users can read."""
     for daemon in DAEMONS:
         environment = on("one").check_output("tr '\\0' '\\n' < /proc/%s/environ", daemon_pid(on("one"), daemon))
@@ -128,7 +128,7 @@ def test_secrets_are_root_s_and_the_daemon_s(on: Callable[[str], Any], cluster: 
     assert canary.leaks_in_etcd(cluster.members["one"]) == []
 
 
-def test_an_image_that_never_gets_ready_is_taken_back(
+def test_an_image_that_never_gets_ready_is_rolled_back(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], broken: Callable[[str], str]
 ) -> None:
     """Breaks when the previous generation's image has been deleted, or when the name of its container is still in use."""

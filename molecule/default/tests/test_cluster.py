@@ -54,7 +54,7 @@ def test_rows_written_through_each_node_are_read_through_all(rows: Rows) -> None
 
 
 @pytest.mark.parametrize(("name", "unit", "user"), UNITS)
-def test_each_daemon_runs_for_good_and_in_its_sandbox(name: str, unit: str, user: str, on: Callable[[str], Any]) -> None:
+def test_each_daemon_is_enabled_and_runs_in_its_sandbox(name: str, unit: str, user: str, on: Callable[[str], Any]) -> None:
     """Breaks when a unit isn't enabled, has no sandbox or runs as root, or when all users can read its files."""
     host = on(name)
     assert host.service(unit).is_enabled and host.service(unit).is_running

@@ -85,7 +85,7 @@ def test_wiped_members_are_restored_from_a_backup(
     assert max(stops) <= 1
 
 
-def test_the_last_member_that_has_its_disk_brings_back_all(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
+def test_the_last_member_with_a_disk_restores_the_others(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
     """Breaks when a lost quorum costs the changes since the last snapshot, or when an interrupted restore can't be repeated."""
     view = cluster.assert_whole()
     with load.phase("`restore.yml`, the disks of two of three members were lost, killed once"):
@@ -118,7 +118,7 @@ def test_metadata_come_back_on_fewer_members_while_a_host_is_dead(operator: Oper
     assert operator.done("site").changed == 0
 
 
-def test_tables_that_came_and_went_since_the_snapshot(operator: Operator, cluster: Cluster, machines: Machines) -> None:
+def test_tables_created_and_dropped_since_the_snapshot_are_reconciled(operator: Operator, cluster: Cluster, machines: Machines) -> None:
     """Breaks when a dropped table keeps its shard from opening, or when a new table shows the rows of a lost one after a restart."""
     endpoint, kept = cluster.sql("db1"), Rows(cluster, "kept")
     kept.write()
@@ -144,7 +144,7 @@ def test_tables_that_came_and_went_since_the_snapshot(operator: Operator, cluste
         assert len(sql(endpoint, "SELECT value FROM %s" % table)["rows"]) == 2  # type: ignore[arg-type]
 
 
-def test_a_repair_ends_a_restore_that_was_cut_off(operator: Operator, cluster: Cluster, keys: Keys, machines: Machines) -> None:
+def test_a_repair_completes_an_interrupted_restore(operator: Operator, cluster: Cluster, keys: Keys, machines: Machines) -> None:
     """Breaks when new tables reuse the IDs, and thus the rows, of lost ones. `guards` tests the warning of site.yml."""
     numbers, leader = "/horaedb/%s/TableID" % NAME, cluster.leader()
     [before] = keys.below(numbers).values()

@@ -11,7 +11,7 @@ from tests.support.machines import Machines
 from tests.support.operator import Operator
 
 
-def test_two_members_that_come_back_after_a_restore_are_not_taken_for_the_cluster(
+def test_two_members_that_return_after_a_restore_are_refused(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines
 ) -> None:
     """Breaks when playbooks use the old quorum, which still has its disks and two of three votes, instead of the restored member."""

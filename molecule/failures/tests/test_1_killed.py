@@ -67,7 +67,7 @@ def killer(operator: Operator, load: Load, cluster: Cluster, on: Callable[[str],
 
 
 @pytest.mark.only_with(kills.VARIABLE)
-def test_a_restart_killed_anywhere_is_made_again(killer: Killer, cluster: Cluster, load: Load, keys: Keys) -> None:
+def test_a_restart_killed_anywhere_is_completed(killer: Killer, cluster: Cluster, load: Load, keys: Keys) -> None:
     """Breaks when the lock of a dead controller blocks the next run, or when the data node loses its protection."""
     view = cluster.assert_whole()
     # The killed run may have left a module behind that has just stopped a daemon.
@@ -106,7 +106,7 @@ def test_a_downtime_killed_anywhere_begins_and_ends(killer: Killer, cluster: Clu
 
 
 @pytest.mark.only_with(kills.VARIABLE)
-def test_work_on_hosts_killed_anywhere_is_done_again(killer: Killer, cluster: Cluster, keys: Keys) -> None:
+def test_maintenance_killed_anywhere_is_completed(killer: Killer, cluster: Cluster, keys: Keys) -> None:
     """Breaks when a host that an interrupted run took out of service blocks the next run, or stays out of service."""
     view = cluster.assert_whole()
     killer.kill(

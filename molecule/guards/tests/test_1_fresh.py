@@ -94,7 +94,7 @@ def test_a_package_that_cannot_be_installed_is_found_first(site: Site, hosts: Ho
     assert not ended.executions
 
 
-def test_an_inventory_without_the_groups_is_not_taken_for_a_success(site: Site) -> None:
+def test_an_inventory_without_the_groups_fails(site: Site) -> None:
     """Breaks when a run without any host succeeds, or fails with a template error."""
     ended = site.run(groups={"horaemeta": [], "horaedb": []})
     assert ended.rc != 0

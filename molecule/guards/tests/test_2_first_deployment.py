@@ -30,7 +30,7 @@ def small_disk(host: Any, folder: str) -> Iterator[None]:
         host.check_output("umount %s && rmdir %s", folder, folder)
 
 
-def test_a_network_that_is_in_the_way_is_found_before_there_is_a_cluster(site: Site, hosts: Hosts) -> None:
+def test_network_faults_are_found_before_the_first_deployment(site: Site, hosts: Hosts) -> None:
     """Breaks when a blocked port is reported as open or an open one as blocked, or when a path that drops large packets counts as working.
     Also breaks when a port used by another process passes for the daemon's.
     """

@@ -31,7 +31,7 @@ def test_a_full_disk_stops_an_update_without_restarts(site: Site, hosts: Hosts, 
     cluster.assert_whole()
 
 
-def test_a_member_is_started_on_nothing_but_its_own_data(site: Site, hosts: Hosts, cluster: Cluster) -> None:
+def test_a_member_only_starts_with_its_own_data(site: Site, hosts: Hosts, cluster: Cluster) -> None:
     """Breaks when etcd is started with an empty directory or with another member's data, under the name of an existing member."""
     before = processes(hosts, "horaemeta", ("meta1", "meta2"))
     hosts["meta3"].check_output("systemctl stop horaemeta && mv /var/lib/horaemeta/etcd /var/lib/horaemeta/aside")

@@ -57,7 +57,7 @@ def test_a_node_is_away_for_longer_than_horaemeta_waits(
     assert cluster.assert_whole() == view
 
 
-def test_a_node_waits_for_a_member_that_is_missing_and_a_dead_controller_is_no_obstacle(
+def test_a_node_waits_for_a_missing_member_and_survives_a_dead_controller(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, keys: Keys
 ) -> None:
     """Breaks when a node is stopped although the leadership may have no successor, or when the command runs while the node is up."""
@@ -76,7 +76,7 @@ def test_a_node_waits_for_a_member_that_is_missing_and_a_dead_controller_is_no_o
     assert cluster.assert_whole() == view
 
 
-def test_a_node_comes_back_whatever_else_is_wrong(operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
+def test_a_node_returns_despite_other_failures(operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
     """Breaks when a downtime can't be ended because a second node has failed, while every playbook that could repair it waits for the end."""
     view = cluster.assert_whole()
     with load.phase("`downtime.yml` with another node dead at its end, then `site.yml`"):

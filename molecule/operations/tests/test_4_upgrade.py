@@ -98,7 +98,7 @@ def test_a_downgrade_needs_consent(
     assert running() == before
 
 
-def test_a_binary_that_crashes_is_taken_back_and_goes_no_further(
+def test_a_crashing_binary_is_rolled_back_and_stops_the_upgrade(
     operator: Operator,
     cluster: Cluster,
     load: Load,

@@ -22,7 +22,7 @@ def test_only_root_and_the_service_can_read_it_on_the_host(on: Callable[[str], A
     assert canary.leaks_on(on(host)) == []
 
 
-def test_a_foreseen_change_shows_neither_the_old_secret_nor_the_new_one(inventory: Path, on: Callable[[str], Any]) -> None:
+def test_a_diff_shows_neither_the_old_secret_nor_the_new_one(inventory: Path, on: Callable[[str], Any]) -> None:
     """Breaks when a diff shows a secret, or when the comparison leaves one on the host."""
     run = playbook.run("site.yml", inventory, "-vvv", "--diff", "--check", variables=canary.CHANGED)
     assert run.rc == 0, run.output

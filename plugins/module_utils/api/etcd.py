@@ -176,7 +176,7 @@ class Etcd:
             value = changed(stored.value if stored else None)
             if value is None or self.replace(key, value, stored.revision if stored else 0):
                 return
-        raise Unreachable(key, "it changed %d times while it was to be written" % RACES)
+        raise Unreachable(key, "it changed %d times during the attempts to write it" % RACES)
 
     def create(self, key: str, value: str, lease: int = 0) -> bool:
         """Write the value if the key doesn't exist. Return False otherwise."""

@@ -274,7 +274,7 @@ def understood(url: str, document: Any, read: Callable[[Any], Result]) -> Result
     try:
         return read(document)
     except (AttributeError, KeyError, TypeError, ValueError):
-        raise BadAnswer(url, "answered in a shape that isn't known: %s" % _shortened(json.dumps(document)), 200) from None
+        raise BadAnswer(url, "returned an unknown format: %s" % _shortened(json.dumps(document)), 200) from None
 
 
 def at_once(jobs: Mapping[Key, Callable[[], Result]], timeout: float) -> Dict[Key, Result]:

@@ -88,7 +88,7 @@ def member_problems(topology: Topology, seen: Observation, away: Collection[str]
     for entry in seen.etcd_members or ():
         if entry.name not in known:
             who = entry.name or "a member that was added and never started"
-            findings.append(Problem(STRANGER, "etcd has %s (id %x), which is no member of the inventory" % (who, entry.id)))
+            findings.append(Problem(STRANGER, "etcd has %s (id %x), which isn't a member in the inventory" % (who, entry.id)))
     return findings
 
 
@@ -126,14 +126,14 @@ def not_following(member: Member, state: MemberSeen, leader: str) -> str:
 def hangs(state: MemberSeen) -> str:
     """Return the end of a sentence that begins with the member, including the remedy."""
     return (
-        "%s. The shard keeper beside it ends that within seconds, or run ansible-playbook horaedb.cluster.repair; by hand, on %s as "
-        "root: systemctl kill --signal=SIGKILL horaemeta" % (sign_of_hang(state), state.host)
+        "%s. Its shard keeper restarts it within seconds. Otherwise run ansible-playbook horaedb.cluster.repair, or on %s as root: systemctl kill "
+        "--signal=SIGKILL horaemeta" % (sign_of_hang(state), state.host)
     )
 
 
 def sign_of_hang(state: MemberSeen) -> str:
     """Describe the symptom of the hang."""
-    how = "leads etcd and never became HoraeMeta's leader" if state.stalled else "names itself the leader and answers nothing that needs one"
+    how = "leads etcd and never became HoraeMeta's leader" if state.stalled else "reports itself as the leader, but answers no request for the leader"
     return "hangs: it %s" % how
 
 
@@ -152,10 +152,10 @@ def unanswered(seen: Observation) -> Optional[str]:
         return None
     if leading.routed is Routed.EMPTY:
         return (
-            "%s is named the leader and knows no cluster yet: it loads them, or was started again and waits until the leadership of its process "
-            "before has run out, 10 s as a rule" % leading.host
+            "%s is the leader, but has no cluster yet. It is loading them, or it was restarted and waits about 10 s until its former leadership "
+            "expires" % leading.host
         )
-    return "%s is named the leader, and hasn't answered a question that only a leader answers" % leading.host
+    return "%s is the leader, but hasn't answered a request for the leader yet" % leading.host
 
 
 def node_problems(topology: Topology, seen: Observation, without: Optional[str] = None) -> List[Problem]:
@@ -245,7 +245,7 @@ def node_label(node: Node) -> str:
 def node_named(topology: Topology, name: str) -> str:
     """Return inventory host and node name for messages."""
     node = topology.node_named(name)
-    return node_label(node) if node else "%s, which is no data node of the inventory" % name
+    return node_label(node) if node else "%s, which isn't a data node in the inventory" % name
 
 
 @dataclass(frozen=True)
@@ -298,7 +298,7 @@ class _Shards:
                 "Waiting doesn't bring it back: repair the cluster",
             )
         if holders and not self.topology.static:
-            serving += "; if that stays, a leadership move (module meta_leader with state=moved) brings the mapping back"
+            serving += "; if this persists, move the leadership (module meta_leader with state=moved) to restore the mapping"
         elif not holders and not self.view:
             serving = "; HoraeMeta assigns the first shards once %d data nodes have registered" % self.entry.min_node_count
         return SHARD, "mapped to no data node" + serving
@@ -311,7 +311,7 @@ class _Shards:
         if self.topology.static and recorded not in (None, name):
             yield (
                 FORGOTTEN,
-                "mapped to data node %s, but by the record the data is on %s. Repair the cluster, or if the move was meant, delete the key %s "
+                "mapped to data node %s, but by the record the data is on %s. Repair the cluster, or if the move was intended, delete the key %s "
                 "in etcd" % (self._named(name), self._named(str(recorded)), assignment.key(self.topology.cluster)),
             )
 

@@ -183,14 +183,14 @@ class Proof:
                 self._forgotten = table
                 self._missing_since = None
                 self.notes.append(
-                    "table %s of the write-read test was half made: HoraeMeta listed it, and the data node of its shard didn't have it. "
+                    "table %s of the write-read test was incomplete: HoraeMeta listed it, but the data node of its shard didn't have it. "
                     "Its metadata were deleted in HoraeMeta, and it is created again. %s" % (table, REMEDY)
                 )
                 return
         if len(self._tables) > 1:
             del self._tables[0]
             self._missing_since = None
-            self.notes.append("table %s of the write-read test is half made and %s is used: %s" % (table, self._tables[0], why))
+            self.notes.append("table %s of the write-read test is incomplete, so %s is used: %s" % (table, self._tables[0], why))
 
     def _forget(self, table: str) -> None:
         """Delete a table's metadata in HoraeMeta. Raises CallFailed."""
@@ -206,9 +206,8 @@ class Proof:
         for node, failed in self._everywhere(_flush, FLUSH_TIMEOUT).items():
             if failed:
                 raise NotProved(
-                    "data node %s couldn't flush %s to its storage: look for the object store (endpoint, bucket, credentials) or a full disk "
-                    "in its log. A flush that failed once fails until the node is restarted, "
-                    "also when the storage is back: then run ansible-playbook horaedb.cluster.restart --limit %s"
+                    "data node %s couldn't flush %s to its storage. Check its log for a full disk or an error of the object store. After one failure, "
+                    "every flush fails until a restart, so correct the cause and run ansible-playbook horaedb.cluster.restart --limit %s"
                     % (node_label(node), ", ".join(failed), node.host)
                 )
 

@@ -123,8 +123,8 @@ class HungMember:
         recent = self._recent()
         if recent >= MOST:
             raise TransferRefused(
-                "HoraeMeta on %s hangs again, after it was cured %d times in the last %.0f minutes, so there is another cause than an unlucky "
-                "election. See /var/log/horaemeta/horaemeta.log there, and how many data nodes send heartbeats: docs/troubleshooting.md"
+                "HoraeMeta on %s hangs again, after it was cured %d times in the last %.0f minutes, so the cause isn't just a badly timed election. "
+                "See /var/log/horaemeta/horaemeta.log there, and how many data nodes send heartbeats: docs/troubleshooting.md"
                 % (self.host, recent, PERIOD / 60)
             )
         self.service.kill()

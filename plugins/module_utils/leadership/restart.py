@@ -112,7 +112,7 @@ class RestartProtection:
             if served and self._node.host in moved_shards.gave_back(self._topology, seen):
                 moved_shards.note_restart(self._topology, self._node.host, REQUEST_TIMEOUT)
         except CallFailed as error:
-            return "it couldn't be noted who has to be restarted: %s" % error
+            return "the list of daemons to restart couldn't be saved: %s" % error
         return None
 
 

@@ -280,7 +280,7 @@ class Wish:
         if waited.missing is not None:
             raise TransferRefused("the leadership hasn't moved after %.0f s: %s" % (waited.elapsed, waited.missing))
         if move.leader is None:
-            why = "there is no healthy member, so no quorum that a stop could cost"
+            why = "no member is healthy, so a stop can't cost the quorum"
         elif move.before == move.leader:
             why = "%s leads already" % move.leader
         else:

@@ -91,7 +91,7 @@ def given(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
         if not str(shard).isdigit() or not int(shard) < topology.shard_total:
             raise ValueError("the assignment contains shard %s, but the cluster has the shards 0 to %d" % (shard, topology.shard_total - 1))
         if node is None:
-            raise ValueError("the assignment maps shard %s to %s, which is no data node of the inventory (%s)" % (shard, place, hosts))
+            raise ValueError("the assignment maps shard %s to %s, which isn't a data node in the inventory (%s)" % (shard, place, hosts))
         found[int(shard)] = node.name
     return found
 
@@ -208,7 +208,7 @@ class _Static:
             node = self.topology.node_named(name)
             if node is None:
                 yield (
-                    "%s forgotten, and the data is on %s, which is no data node of the inventory. Add the node to the group horaedb, and "
+                    "%s forgotten, and the data is on %s, which isn't a data node in the inventory. Add the node to the group horaedb, and "
                     "check horaedb_server_addr and horaedb_grpc_port, which form its name" % (are(shards), name)
                 )
                 continue

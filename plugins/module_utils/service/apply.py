@@ -331,7 +331,7 @@ class Transaction:
             self._restore(former)
         except (NotReady, Refused, OSError) as failure:
             raise RolledBack(
-                "%sThe unit was put back to generation %s, but that didn't get ready either: %s. Look at `systemctl status %s` on the host."
+                "%sThe unit was rolled back to generation %s, which didn't become ready either: %s. Check `systemctl status %s` on the host."
                 % (what, former, failure, self.desired.layout.service),
                 False,
             ) from failure
@@ -373,7 +373,7 @@ class Transaction:
     def _stand_down(self) -> str:
         layout = self.desired.layout
         if not self._restarted and self.found.service.up:
-            return "It was running before this run began and is left alone."
+            return "It was running before this run began, so it wasn't stopped."
         if generation_of((self.host.read(layout.unit) or b"").decode(errors="replace")) is not None:
             self._systemctl("disable", "--quiet", "--now")
         return (

@@ -151,7 +151,7 @@ def _word(text: str) -> str:
 
 def _mountable(path: str) -> str:
     if not path.startswith("/") or any(c in path for c in ":\n"):
-        raise ValueError("%r can't be mounted into a container: an absolute path without a colon can" % path)
+        raise ValueError("%r can't be mounted into a container. Use an absolute path without a colon" % path)
     return path
 
 

@@ -104,7 +104,7 @@ class Host(Looking, Protocol):
 def refuse_an_orphan(host: Host, layout: Layout) -> None:
     """Raise Refused if the controller of this run is gone. Call this right before stopping a process, because a newer run may have stopped another one."""
     if host.orphaned():
-        raise Refused("the run that was to restart %s is gone, so it is left alone" % layout.service)
+        raise Refused("%s isn't restarted, because the run that requested the restart has ended" % layout.service)
 
 
 class TargetHost:
@@ -277,7 +277,7 @@ class TargetHost:
     def _attributes(self, path: str, final: str, mode: int, group: str) -> None:
         gid = self.gid(group)
         if gid is None:
-            raise Refused("group %s doesn't exist on this host: create it, or let a sysusers file among `files` do it." % group)
+            raise Refused("group %s doesn't exist on this host: create it, or add a sysusers file to the option `files`." % group)
         os.chown(path, 0, gid)
         os.chmod(path, mode)
         if self._module.selinux_enabled():

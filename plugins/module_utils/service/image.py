@@ -65,7 +65,7 @@ def present(host: Looking, image: Image) -> bool:
         return True
     if any(words in ran.output.lower() for words in _ABSENT):
         return False
-    raise Refused("%s doesn't answer on this host, and it is what would run %s: %s" % (image.engine, image.reference, _last(ran)))
+    raise Refused("%s doesn't answer on this host, so it can't run %s: %s" % (image.engine, image.reference, _last(ran)))
 
 
 def fetch(host: Host, layout: Layout, image: Image, source: Source) -> None:
@@ -73,11 +73,11 @@ def fetch(host: Host, layout: Layout, image: Image, source: Source) -> None:
     ran = _load(host, image, source) if source.archive else _pull(host, layout, image, source)
     if ran.rc != 0:
         verb = "load the archive with the image" if source.archive else "pull"
-        why = "it had not ended after %g s" % _FETCH_LIMIT if ran.rc == TIMED_OUT else _last(ran)
+        why = "it timed out after %g s" % _FETCH_LIMIT if ran.rc == TIMED_OUT else _last(ran)
         raise Refused(_sentence("%s on this host can't %s %s: %s. Nothing was switched." % (image.engine, verb, image.reference, why), source))
     if not present(host, image):
         raise Refused(
-            _sentence("%s took what it was given, but has no image %s now. Nothing was switched." % (image.engine, image.reference), source)
+            _sentence("%s reported success, but doesn't have the image %s. Nothing was switched." % (image.engine, image.reference), source)
         )
 
 
@@ -96,13 +96,13 @@ def explain(ran: Ran) -> str:
     """Return the engine's error and its meaning."""
     message = _last(ran)
     if ran.rc == TIMED_OUT:
-        return "it had not ended after %g s." % _PROOF_LIMIT
+        return "it timed out after %g s." % _PROOF_LIMIT
     if "NoCgroups" in message:
         return "%s. Install crun: podman can't use another runtime without cgroups of its own." % message
     if "exec format error" in message.lower():
         return "%s. The image is built for another architecture than this host's." % message
     if "no such file or directory" in message.lower() or "executable file" in message.lower():
-        return "%s. Is the program somewhere else in the image?" % message
+        return "%s. Check the program's path in the image." % message
     return "exit status %d: %s." % (ran.rc, message)
 
 

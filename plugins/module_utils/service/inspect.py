@@ -39,7 +39,7 @@ def service(host: Looking, layout: Layout) -> Service:
     """Read the service's state from systemd and the process."""
     ran = host.run(["systemctl", "show", layout.service, "--property=" + PROPERTIES])
     if ran.rc != 0:
-        raise Refused("systemd doesn't answer on this host, and it is what runs %s: %s" % (layout.name, ran.output))
+        raise Refused("systemd doesn't answer on this host, so it can't run %s: %s" % (layout.name, ran.output))
     shown = dict(line.split("=", 1) for line in ran.out.splitlines() if "=" in line)
     pid = int(shown.get("MainPID") or 0)
     code, status = shown.get("ExecMainCode", "0"), shown.get("ExecMainStatus", "0")
@@ -210,5 +210,5 @@ def _outside(host: Looking, desired: Desired) -> List[Damage]:
 def _linked(host: Looking, path: str, target: str) -> bool:
     stat = host.stat(path)
     if stat and stat.kind != "link":
-        raise Refused("%s is a %s, and a link to %s belongs there: move it away." % (path, stat.kind, target))
+        raise Refused("%s is a %s, but must be a link to %s. Move it away." % (path, stat.kind, target))
     return host.target(path) == target

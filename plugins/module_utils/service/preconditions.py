@@ -45,7 +45,7 @@ def space(host: Host, wanted: Dict[str, int]) -> None:
     short = [(path, host.free(path), size) for path, size in wanted.items() if host.free(path) < size]
     if short:
         raise Refused(
-            "; ".join("%s has %s free and %s are wanted: make room there" % (p, _size(free), _size(size)) for p, free, size in short)
+            "; ".join("%s has %s free, but %s are needed. Free some space there" % (p, _size(free), _size(size)) for p, free, size in short)
         )
 
 
@@ -72,7 +72,7 @@ def ports(host: Host, wanted: Sequence[int], bind: str) -> None:
     if taken:
         holders = _holders(host, {one.inode for one in taken})
         lines = sorted(
-            {"port %d is held by %s" % (one.port, holders.get(one.inode, "a process that can't be seen from here")) for one in taken}
+            {"port %d is held by %s" % (one.port, holders.get(one.inode, "an unknown process")) for one in taken}
         )
         raise Refused("%s: stop that process, or give the daemon another port." % "; ".join(lines))
 

@@ -45,7 +45,7 @@ def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Ou
     if unit is not None:
         ours = generation_of(unit.decode(errors="replace")) is not None or host.target(layout.link("current")) is not None
         if not ours or host.target(layout.unit) is not None:
-            raise Refused("%s doesn't come from this collection: it is left alone, and so is the rest. Remove it by hand." % layout.unit)
+            raise Refused("%s wasn't installed by this collection, so nothing was removed. Remove it by hand." % layout.unit)
         steps += [Step(Do.DISABLE, "disable %s" % layout.service), Step(Do.REMOVE, "remove %s" % layout.unit, layout.unit)]
         steps.append(Step(Do.RELOAD, "reload systemd"))
     steps += [Step(Do.REMOVE, "remove %s" % path, path) for path in _outside_paths(host, layout, record, files, links)]

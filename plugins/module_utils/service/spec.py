@@ -315,14 +315,14 @@ def _environment(environment: Mapping[str, Any]) -> Tuple[Tuple[str, str], ...]:
         if not _ENV_NAME.match(name):
             raise Refused("environment: %r can't be the name of an environment variable (letters, digits and _ only)." % name)
         if name == MARK:
-            raise Refused("environment: %s is set by the unit and can't be given." % MARK)
+            raise Refused("environment: %s is set by the unit. Remove it." % MARK)
         if not isinstance(value, (str, int, float)):
             raise Refused("environment: the value of %s is neither a text nor a number nor a boolean." % name)
         # HoraeDB accepts true, but not Python's True. preflight converts values in the same way.
         texts[name] = str(value).lower() if isinstance(value, bool) else str(value)
         if any(ord(c) < 32 and c != "\t" for c in texts[name]):
             raise Refused(
-                "environment: the value of %s has a line break or a control character in it, which systemd can't hand over." % name
+                "environment: the value of %s has a line break or a control character in it, which systemd can't pass on." % name
             )
     return tuple(sorted(texts.items()))
 
@@ -344,4 +344,4 @@ def _absolute(path: str, option: str) -> str:
 def _distinct(names: Sequence[str]) -> None:
     twice = sorted({n for n in names if names.count(n) > 1})
     if twice:
-        raise Refused("configs: %s can't be the name of two things in one generation." % ", ".join(twice))
+        raise Refused("configs: %s is already the name of another file in the generation." % ", ".join(twice))

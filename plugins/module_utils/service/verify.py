@@ -51,7 +51,7 @@ def _named(desired: Desired, output: str, command: Sequence[str]) -> str:
     """Return the version output. Raises Refused if it comes from another program or is empty, as from /bin/true."""
     if command and desired.product.lower() not in output.lower():
         facts = (desired.name, desired.product, " ".join(command), output[:200])
-        raise Refused("the program for %s isn't %s: to %s it answers %r. Nothing was switched." % facts)
+        raise Refused("the program for %s isn't %s: with %s it prints %r. Nothing was switched." % facts)
     return output
 
 
@@ -61,7 +61,7 @@ def not_older(name: str, version_: str, in_use: str) -> None:
     if new and old and tuple(map(int, new.groups())) < tuple(map(int, old.groups())):
         raise Refused(
             "the new binary of %s is %s, and %s is in use on this host: an older version may not understand the data. Nothing was switched. "
-            "If that is meant, and upstream's notes allow it: -e horaedb_cluster_allow_downgrade=true" % (name, new.group(0), old.group(0))
+            "To downgrade anyway, check upstream's release notes and add -e horaedb_cluster_allow_downgrade=true" % (name, new.group(0), old.group(0))
         )
 
 
@@ -85,9 +85,9 @@ def explain(ran: Ran, path: str, noexec: Callable[[str], bool], machine: str) ->
             "forbids it: `namei -l %s`." % (output, posixpath.dirname(posixpath.dirname(path)))
         )
     if "No such file or directory" in output and ran.rc == CANNOT_RUN:
-        return "%s. The file is there, so its loader isn't: it is built for another C library than this host has." % output
+        return "%s. The file exists, but its loader is missing: it was built for a different C library." % output
     if ran.rc == TIMED_OUT:
-        return "it had not ended after %g s." % VERSION_LIMIT
+        return "it timed out after %g s." % VERSION_LIMIT
     if ran.rc == CANNOT_RUN:
         return "%s." % output
     return "exit status %d: %s." % (ran.rc, output or "it printed nothing")

@@ -27,24 +27,24 @@ def attempt(folder: str, variable: str, mounts: str = MOUNTS) -> Iterator[Findin
     while not os.path.lexists(there):
         there = os.path.dirname(there)
     if not os.path.isdir(there):
-        what = "%s %s can't be made: %s is no directory." % (variable, folder, there)
-        yield finding("disk.folder", what, "Take that file away, or correct %s." % variable)
+        what = "%s %s can't be created: %s isn't a directory." % (variable, folder, there)
+        yield finding("disk.folder", what, "Remove that file, or correct %s." % variable)
         return
     state = os.statvfs(there)
     if state.f_flag & os.ST_RDONLY:
-        what = "%s %s would lie on a file system that is mounted read-only." % (variable, folder)
+        what = "%s %s is on a file system that is mounted read-only." % (variable, folder)
         yield finding("disk.folder", what, "Mount it writable, or correct %s." % variable)
     free = state.f_bavail * state.f_frsize
     if free < ENOUGH:
         what = "%s %s has %d MiB free; a node with 8 shards begins with 512 MiB of WAL." % (variable, folder, free // 1048576)
-        yield finding("disk.space", what, "Make room, or take another disk with %s." % variable)
+        yield finding("disk.space", what, "Free some space, or set %s to another disk." % variable)
     kind, point = mount_of(os.path.realpath(there), mounts)
     if kind in MEMORY:
-        what = "%s %s would lie in memory (%s at %s), and be gone after a reboot." % (variable, folder, kind, point)
+        what = "%s %s is in memory (%s at %s), so a reboot would delete it." % (variable, folder, kind, point)
         yield finding("disk.memory", what, "Set %s to a directory on a disk." % variable)
     if kind in SHARED:
-        what = "%s %s lies on a network file system (%s at %s); nothing locks it against another node." % (variable, folder, kind, point)
-        yield finding("disk.shared", what, "Give each node a disk of its own with %s, or be sure that no other has this directory." % variable, WARNING)
+        what = "%s %s is on a network file system (%s at %s), where another node could open it as well." % (variable, folder, kind, point)
+        yield finding("disk.shared", what, "Set %s to a local disk, or make sure that no other node uses this directory." % variable, WARNING)
 
 
 def mount_of(path: str, mounts: str) -> Tuple[str, str]:

@@ -95,7 +95,7 @@ def api_versions(data: bytes) -> Dict[int, Tuple[int, int]]:
     read = Reader(data)
     error = read.int16()
     if error:
-        raise NotKafka("it answered the question for its versions with error %d" % error)
+        raise NotKafka("it answered the ApiVersions request with error %d" % error)
     return {api: (oldest, newest) for api, oldest, newest in read.array(lambda: (read.int16(), read.int16(), read.int16()))}
 
 
@@ -132,7 +132,7 @@ def read_metadata(wire: socket.socket, timeout: float) -> Metadata:
     known = api_versions(_answer(wire, API_VERSIONS, API_VERSIONS_VERSION, 1, b"", end))
     oldest, newest = known.get(METADATA, (0, -1))
     if not oldest <= METADATA_VERSION <= newest:
-        raise NotKafka("it doesn't know version %d of the metadata request, which HoraeDB sends" % METADATA_VERSION)
+        raise NotKafka("it doesn't support version %d of the metadata request, which HoraeDB sends" % METADATA_VERSION)
     # Without a list of topics, the answer contains all of them; with an empty list it contains none.
     cluster = metadata(_answer(wire, METADATA, METADATA_VERSION, 2, struct.pack(">i", -1), end))
     with contextlib.suppress(NotKafka, OSError):
@@ -146,7 +146,7 @@ def _answer(wire: socket.socket, api: int, version: int, correlation: int, body:
     wire.sendall(request(api, version, correlation, body))
     (length,) = struct.unpack(">i", _exactly(wire, 4, end))
     if not 4 <= length <= LONGEST:
-        raise NotKafka("it answered something that isn't Kafka's protocol")
+        raise NotKafka("its answer isn't in Kafka's protocol")
     answer = _exactly(wire, length, end)
     if struct.unpack(">i", answer[:4])[0] != correlation:
         raise NotKafka("the answer belongs to another request")
@@ -159,7 +159,7 @@ def _exactly(wire: socket.socket, count: int, end: float) -> bytes:
         wire.settimeout(max(0.001, end - time.monotonic()))
         piece = wire.recv(min(count, 1 << 20))
         if not piece:
-            raise NotKafka("it hung up on a Kafka request")
+            raise NotKafka("it closed the connection after a Kafka request")
         pieces.append(piece)
         count -= len(piece)
     return b"".join(pieces)

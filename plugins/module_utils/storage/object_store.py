@@ -57,7 +57,7 @@ def endpoint_of(text: str, bucket: str, kind: str = "S3") -> Endpoint:
     Without a scheme, S3 is reached by https and Aliyun by http. If the first label of an S3 host is the bucket's name, HoraeDB removes it.
     """
     if "@" in text:
-        raise BadEndpoint("has a login before the host, which HoraeDB doesn't take there")
+        raise BadEndpoint("has a login before the host, which HoraeDB doesn't support")
     scheme, separator, rest = text.partition("://")
     try:
         parts = urlsplit(text if separator else "%s://%s" % ("http" if kind == "Aliyun" else "https", text))
@@ -65,11 +65,11 @@ def endpoint_of(text: str, bucket: str, kind: str = "S3") -> Endpoint:
     except ValueError:
         raise BadEndpoint("has no valid address, or no valid port") from None
     if separator and scheme not in ("http", "https"):
-        raise BadEndpoint("begins with %s://; HoraeDB knows http:// and https://" % scheme)
+        raise BadEndpoint("begins with %s://; HoraeDB supports http:// and https://" % scheme)
     if not host or re.search(r"\s", rest or text):
         raise BadEndpoint("names no host")
     if parts.path not in ("", "/") or parts.query or parts.fragment:
-        raise BadEndpoint("has a path, which would put the objects into another place than you mean")
+        raise BadEndpoint("has a path, which would change the location of the objects")
     if kind == "Aliyun" and _is_address(host):
         raise BadEndpoint("is an address, and HoraeDB would add the bucket to it; Aliyun needs a name")
     if kind != "Aliyun" and bucket and host.startswith(bucket.lower() + "."):

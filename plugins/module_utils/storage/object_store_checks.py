@@ -195,7 +195,7 @@ class _Attempt:
             change = "Write http:// in %s if it has no TLS, or correct its port." % here
             return finding("store.tls", "no TLS with the object store %s: %s." % (url, broken), change)
         hint = "" if at.secure else " Write https:// if it requires TLS."
-        return finding("store.answer", "the object store %s gave no answer: %s." % (url, broken), "Look into its log, or correct %s.%s" % (here, hint))
+        return finding("store.answer", "the object store %s gave no answer: %s." % (url, broken), "Check its log, or correct %s.%s" % (here, hint))
 
     def _look_at_the_clock(self, answer: StorageAnswer) -> None:
         if self._clock_seen or "date" not in answer.headers:
@@ -260,7 +260,7 @@ class _Attempt:
 
     def _unknown(self, doing: str, why: str) -> Finding:
         what = "the object store %s %s (request: %s below %s)." % (self._store.endpoint.url, why, doing, self._store.place)
-        return finding("store.answer", what, "Look into its log, or correct %s.endpoint." % TABLE)
+        return finding("store.answer", what, "Check its log, or correct %s.endpoint." % TABLE)
 
 
 def _variable(proxy: Proxy) -> str:

@@ -75,7 +75,7 @@ def _kafka(table: Mapping[str, Any], timeout: float) -> TriedWal:
         try:
             addresses.append(address_of(str(text)))
         except ValueError:
-            why = "has a login before the host, which HoraeDB doesn't take there" if "@" in str(text) else "is no host:port"
+            why = "has a login before the host, which HoraeDB doesn't support" if "@" in str(text) else "is no host:port"
             what = "%s has %r, which %s." % (BROKERS, without_login(str(text)), why)
             tried.findings.append(finding("wal.brokers", what, "Correct %s." % BROKERS))
     if not addresses and not tried.findings:
@@ -117,10 +117,10 @@ def _silent(address: Address, why: Exception, severity: str) -> Finding:
         change = "Correct %s: HoraeDB only supports listeners without TLS and login (PLAINTEXT)." % BROKERS
         return finding("wal.kafka", "%s isn't a Kafka broker that HoraeDB could use: %s." % (broker, why), change, severity)
     if why.step is RequestStep.NAME:
-        change = "Correct %s, or the hosts' DNS; try there: getent hosts %s." % (BROKERS, address[0])
+        change = "Correct %s, or the hosts' DNS. Test on the host with: getent hosts %s." % (BROKERS, address[0])
         return finding("wal.name", "the name of the broker %s can't be resolved: %s." % (broker, why), change, severity)
-    what = "the broker %s can't be reached: %s. Without any broker HoraeDB ends within 2 s." % (broker, why)
-    change = "Start it, open the way to port %d in firewalls, or correct %s. %s" % (address[1], BROKERS, here)
+    what = "the broker %s can't be reached: %s. Without a broker, HoraeDB exits within 2 s." % (broker, why)
+    change = "Start it, open port %d in the firewalls, or correct %s. %s" % (address[1], BROKERS, here)
     return finding("wal.connect", what, change, severity)
 
 
@@ -151,7 +151,7 @@ def _replication(table: Mapping[str, Any], brokers: int) -> List[Finding]:
     wanted = _table(table, "topic_management").get("create_replication_factor", 1)
     if isinstance(wanted, bool) or not isinstance(wanted, int) or wanted <= brokers:
         return []
-    what = "%s.kafka.topic_management.create_replication_factor is %d, and there are %d brokers: no topic could be made." % (TABLE, wanted, brokers)
+    what = "%s.kafka.topic_management.create_replication_factor is %d, and there are %d brokers: no topic can be created." % (TABLE, wanted, brokers)
     return [finding("wal.replication", what, "Set it to %d at most." % brokers)]
 
 
@@ -163,13 +163,13 @@ def _obkv(table: Mapping[str, Any], timeout: float) -> TriedWal:
     except ValueError:
         address = ("", 0)
     if parts.scheme not in ("http", "https") or not address[0]:
-        what = "%s is %r, which is no http:// address." % (PARAM_URL, without_login(url.partition("?")[0]))
-        return TriedWal(findings=[finding("wal.url", what, "Set it to what OceanBase's config server calls obconfig_url.")])
+        what = "%s is %r, which isn't an http:// address." % (PARAM_URL, without_login(url.partition("?")[0]))
+        return TriedWal(findings=[finding("wal.url", what, "Set it to the obconfig_url of OceanBase's config server.")])
     tried = TriedWal(place="Obkv %s" % named(address))
     try:
         connection.reach(*address, timeout).close()
     except Broken as broken:
         rule = "wal.name" if broken.step is RequestStep.NAME else "wal.connect"
         what = "OceanBase's config server %s (%s) can't be reached: %s." % (named(address), PARAM_URL, broken)
-        tried.findings.append(finding(rule, what, "Start it, open the way to it in firewalls, or correct %s." % PARAM_URL))
+        tried.findings.append(finding(rule, what, "Start it, open its port in the firewalls, or correct %s." % PARAM_URL))
     return tried

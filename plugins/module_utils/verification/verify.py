@@ -133,7 +133,7 @@ def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
         nonlocal seen, problems, hopeless_since, hung_since
         seen, problems = gate.look(cure, lambda now: lost.permanently(now, elapsed))
         if gate.settled and not gate.dry and elapsed < moved_shards.JOINS:
-            problems += [Problem(checks.SHARD, "data node %s has come, and has no shard yet" % host) for host in moved_shards.joining(gate.topology, seen)]
+            problems += [Problem(checks.SHARD, "data node %s has joined, but has no shard yet" % host) for host in moved_shards.joining(gate.topology, seen)]
         cure_step = None if gate.dry else cure.act(seen)
         hung_since = (elapsed if hung_since is None else hung_since) if seen.hung else None
         if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keepers(gate.topology, seen.hung):
@@ -167,7 +167,7 @@ class Proved:
 def proved(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Proved:
     """Write, flush and read through every data node. Raises Failed."""
     proof = write_read_test.Proof(topology, lambda: not Gate(topology).look(Cure(topology))[1], login=login)
-    head = "cluster %s looks ready and doesn't work" % topology.cluster
+    head = "cluster %s looks ready but doesn't work" % topology.cluster
     try:
         waited = wait(proof.poll, timeout, interval)
     except write_read_test.NotProved as error:

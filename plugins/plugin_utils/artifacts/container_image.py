@@ -63,17 +63,17 @@ def host_image(image: Mapping[str, Any], find: Callable[[str], str], architectur
     wanted = image_reference(src)
     if wanted is None:
         raise Refused(
-            "%s runs images, and %s is none: an image is written docker://registry.example.com/name:tag@sha256:<digest>, docker-archive:/path or "
+            "%s runs images, but %s isn't an image. Write docker://registry.example.com/name:tag@sha256:<digest>, docker-archive:/path or "
             "oci-archive:/path." % (image.get("engine"), named(image["src"]) if src else "an empty name")
         )
     if wanted.archive:
         return _from_archive(wanted, pathlib.Path(find(wanted.name)), checksum, architecture, _engine(str(image.get("engine"))))
     if checksum:
-        raise Refused("an image in a registry is pinned by the digest in its name, %s, and by no checksum besides: leave that out." % wanted)
+        raise Refused("the digest in the name %s already pins the image. Remove the checksum." % wanted)
     if not wanted.digest:
         raise Refused(
-            "%s has no digest. Each host pulls by itself, and a tag may mean something else on each of them, and after each restart: write the "
-            "digest behind it, %s@sha256:..., as `skopeo inspect --format '{{.Digest}}' %s` prints it." % (wanted, wanted, wanted)
+            "%s has no digest. Each host pulls the image itself, so a tag could give each host a different image. Append the digest, %s@sha256:..., "
+            "as `skopeo inspect --format '{{.Digest}}' %s` prints it." % (wanted, wanted, wanted)
         )
     return HostImage("%s@%s" % (qualified(wanted.name), wanted.digest))
 
@@ -144,7 +144,7 @@ def _add(archive: tarfile.TarFile, name: str, content: IO[bytes], size: int) -> 
 def _docker_config(archive: tarfile.TarFile, wanted: ImageReference) -> str:
     images = json.loads(_member(archive, "manifest.json"))
     if wanted.digest:
-        raise ValueError("an archive of docker's knows no digest of its image; horaemeta_checksum or horaedb_checksum pins the file")
+        raise ValueError("a Docker archive has no digest of its image; horaemeta_checksum or horaedb_checksum pins the file")
     tags = [[str(tag).rpartition(":")[2] for tag in image.get("RepoTags") or ()] for image in images]
     return str(images[_only(tags, wanted.tag)]["Config"])
 

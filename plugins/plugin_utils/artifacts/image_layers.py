@@ -90,7 +90,7 @@ def layers_of(files: Files, tag: str, digest: str, architecture: str) -> list[La
             return _of_docker(files, tag, digest, architecture)
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise Refused("its manifest isn't one: %s %s." % (type(error).__name__, error)) from error
-    raise Refused("there is neither an index.json nor a manifest.json in it: it is no image.")
+    raise Refused("it isn't an image, because it contains neither index.json nor manifest.json.")
 
 
 def manifest_of(files: Files, tag: str, digest: str, architecture: str) -> Any:
@@ -131,7 +131,7 @@ def _deep(files: Files, entries: Sequence[Mapping[str, Any]], digest: str) -> Ma
         if entry.get("digest") == digest:
             return entry
     there = ", ".join(str(entry.get("digest")) for entry in entries)
-    raise Refused("it holds %s, and %s is wanted: it is another image than was meant." % (there or "nothing", digest))
+    raise Refused("it contains %s instead of %s." % (there or "nothing", digest))
 
 
 def _is_index(entry: Mapping[str, Any], document: Mapping[str, Any]) -> bool:
@@ -144,13 +144,13 @@ def _for_platform(entries: Sequence[Mapping[str, Any]], architecture: str) -> Ma
         if (platform.get("os"), platform.get("architecture")) == ("linux", architecture):
             return entry
     there = sorted({"%s/%s" % (platform.get("os"), platform.get("architecture")) for platform in platforms})
-    raise Refused("there is no image for linux/%s in it, but for %s." % (architecture, ", ".join(there)))
+    raise Refused("it has no image for linux/%s, only for %s." % (architecture, ", ".join(there)))
 
 
 def _fits(config: Mapping[str, Any], architecture: str) -> None:
     built_for = config.get("architecture")
     if built_for and built_for != architecture:
-        raise Refused("it is built for %s, and %s is wanted (horaedb_cluster_image_architecture)." % (built_for, architecture))
+        raise Refused("it is built for %s instead of %s (horaedb_cluster_image_architecture)." % (built_for, architecture))
 
 
 def _layer(files: Files, entry: Mapping[str, Any]) -> Layer:
@@ -159,12 +159,12 @@ def _layer(files: Files, entry: Mapping[str, Any]) -> Layer:
 
 def _of_docker(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
     if digest:
-        raise Refused("what `docker save` writes has no digest of its own; leave it out, and set the checksum of the program.")
+        raise Refused("an archive from `docker save` has no digest. Remove the digest, and set the checksum of the program.")
     images = _read(files, "manifest.json")
     matches = [image for image in images if not tag or any(name.endswith(":" + tag) for name in image.get("RepoTags") or ())]
     if len(matches) != 1:
         there = ", ".join(name for image in images for name in image.get("RepoTags") or ())
-        raise Refused("%d of its %d images are meant; there are: %s." % (len(matches), len(images), there or "none with a name"))
+        raise Refused("%d of its %d images match. It contains: %s." % (len(matches), len(images), there or "none with a name"))
     config = _read(files, matches[0]["Config"])
     _fits(config, architecture)
     names, digests = matches[0]["Layers"], config["rootfs"]["diff_ids"]
@@ -227,4 +227,4 @@ def archive_files(path: pathlib.Path) -> Iterator[Files]:
         with tarfile.open(path) as archive:
             yield Archive(archive)
     except (tarfile.TarError, EOFError) as error:
-        raise Refused("it is no tar archive, or a part of one: %s." % error) from error
+        raise Refused("it isn't a complete tar archive: %s." % error) from error

@@ -60,7 +60,7 @@ class ImageProgram:
         if self.reference.archive or self.reference.digest:
             return []
         exact = self.reference.at(self._digest())
-        return ["%s is a tag, which may be another image tomorrow. To pin what it is today, write %s." % (self.reference, exact)]
+        return ["%s is a tag, which can point to another image later. To pin the current image, write %s." % (self.reference, exact)]
 
     def _checked(self, path: pathlib.Path) -> pathlib.Path:
         if self.expected and path.name != self.expected:

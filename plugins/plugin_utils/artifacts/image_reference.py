@@ -64,7 +64,7 @@ def image_reference(text: str) -> ImageReference | None:
     if at and (not _DIGEST.match(digest) or (_PREFIXES[prefix] == REGISTRY and "@" in rest)):
         # Don't repeat the text, which may be a password.
         raise Refused(
-            "%s: what follows the @ is not sha256: and 64 hexadecimal digits. A login is set by "
+            "%s: the text after the @ is not sha256: and 64 hexadecimal digits. A login is set by "
             "horaedb_cluster_registry_username and horaedb_cluster_registry_password."
             % prefix
         )
@@ -78,11 +78,11 @@ def image_reference(text: str) -> ImageReference | None:
     if transport == REGISTRY:
         if not _NAME.match(name):
             raise Refused(
-                "%s is not the name of an image: it is written docker://registry.example.com/name:tag@sha256:<digest>, in lower case."
+                "%s is not the name of an image. Write docker://registry.example.com/name:tag@sha256:<digest>, in lower case."
                 % text
             )
         if not tag and not digest:
-            raise Refused("%s has neither a tag nor a digest: which version is meant?" % text)
+            raise Refused("%s has neither a tag nor a digest. Add one to select the version." % text)
     elif not base:
-        raise Refused("%s names no file: it is written %s/path/to/image.tar." % (text, prefix))
+        raise Refused("%s names no file. Write %s/path/to/image.tar." % (text, prefix))
     return ImageReference(transport, name, tag, digest)

@@ -129,7 +129,7 @@ def _resolved(tree: Tree, path: str) -> str:
         elif entry and entry.is_link:
             links += 1
             if links > _LINKS:
-                raise Refused("%s in it leads in a circle." % path)
+                raise Refused("%s in it is a loop of links." % path)
             here = "" if entry.target.startswith("/") else here
             rest += entry.target.split("/")[::-1]
         else:

@@ -38,11 +38,11 @@ _MEANINGS = (
     ("manifest unknown", "it has no such tag or digest"),
     ("name unknown", "it has no such image"),
     ("Digest did not match", "the received data doesn't match the digest"),
-    ("server gave HTTP response to HTTPS client", "it speaks no TLS; if that is meant: horaedb_cluster_registry_tls_verify=false"),
-    ("x509:", "its certificate isn't trusted on the controller; its authority belongs there, or: horaedb_cluster_registry_tls_verify=false"),
+    ("server gave HTTP response to HTTPS client", "it doesn't use TLS. To accept this, set horaedb_cluster_registry_tls_verify=false"),
+    ("x509:", "its certificate isn't trusted on the controller. Install its CA there, or set horaedb_cluster_registry_tls_verify=false"),
     ("no such host", "its name can't be resolved on the controller"),
     ("connection refused", "nothing listens there"),
-    ("unexpected EOF", "it broke off in the middle: try again"),
+    ("unexpected EOF", "the transfer was interrupted: try again"),
     ("policy.json", "skopeo has no policy on the controller: install the package containers-common"),
 )
 

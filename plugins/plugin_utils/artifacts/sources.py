@@ -178,7 +178,7 @@ class Unchecked:
         sha256 = self.sha256()
         path = kept(self.cache, sha256) or self._fetched()
         if path.name != sha256:
-            raise Refused("%s answered another file than before in the same run: try again." % shown(self.url))
+            raise Refused("%s returned two different files in the same run: try again." % shown(self.url))
         return path
 
     def remarks(self) -> List[str]:
@@ -244,7 +244,7 @@ def fetch(url: str, stream: IO[bytes], open_url: Callable[..., Any]) -> None:
     except (OSError, ValueError, http.client.HTTPException) as error:
         raise Refused("the controller can't fetch %s: %s." % (shown(url), _plain(error))) from error
     if stream.tell() < length:
-        raise Refused("%s broke off after %d of %d bytes: try again." % (shown(url), stream.tell(), length))
+        raise Refused("the download of %s ended after %d of %d bytes: try again." % (shown(url), stream.tell(), length))
 
 
 def shown(url: str) -> str:

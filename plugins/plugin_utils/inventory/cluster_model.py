@@ -43,7 +43,7 @@ def nodes_disagree(variable: str, nodes: Mapping[str, Vars]) -> Faults:
     if len({str(value) for _host, value in pairs}) > 1:
         yield (
             tuple(nodes),
-            "%s differs between the data nodes (%s), and the cluster has one." % (variable, by_value(pairs)),
+            "%s differs between the data nodes (%s), but applies to the whole cluster." % (variable, by_value(pairs)),
             "Give %s one value for all data nodes." % variable,
         )
 

@@ -110,7 +110,7 @@ class Variables:
                     self.failed.setdefault(name, {})[host] = str(error)
                     values[name] = default
                     continue
-                raise AnsibleError("%s of host %s can't be read: %s. Correct it, or set what it uses." % (name, host, error)) from None
+                raise AnsibleError("%s of host %s can't be read: %s. Correct it, or define the variables that it uses." % (name, host, error)) from None
         return values
 
     def _of_roles(self, hosts: Sequence[str], *roles: str) -> dict[str, dict[str, Any]]:

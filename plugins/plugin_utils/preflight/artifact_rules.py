@@ -95,5 +95,5 @@ def _program(role: str, binary: Mapping[str, Any], find_needle: FindNeedle, fetc
     if other:
         what = "the program of %s" % other
     if what:
-        raise Refused("%s is %s, and no program of %s." % (named(binary["src"]), what, role))
+        raise Refused("%s is %s, not a program of %s." % (named(binary["src"]), what, role))
     return path, list(source.remarks())

@@ -84,7 +84,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     },
     "horaedb_data_backup_same_disk": {
         "type": "bool",
-        "description": "backup_data.yml: the copy may lie on the disk of the system or of the data.",
+        "description": "backup_data.yml: allow the copy on the system disk or the data disk.",
     },
     "horaedb_data_restore_from": {"type": "path", "description": "restore_data.yml: path of a copy on the data node."},
     "horaedb_forget_tables": {

@@ -106,6 +106,6 @@ def unknown_group(groups: Mapping[str, Sequence[str]], cluster: Mapping[str, str
             if not longer and difflib.SequenceMatcher(None, name.lower(), named).ratio() >= ALIKE:
                 yield (
                     outside,
-                    "the group %s is none of this collection's." % name,
+                    "this collection doesn't use the group %s." % name,
                     "Did you mean %s? Correct it, or set %s_group=%s." % (named, ours, name),
                 )

@@ -119,7 +119,7 @@ def nodes_added(topology: Topology, observed: Observation, _states: States) -> F
             tuple(node.host for node in added),
             "%s isn't a node of this static cluster (%s), which can't grow. It would stay without shards permanently.%s"
             % (", ".join(node.name for node in added), ", ".join(known), hint),
-            "Take it out of the group horaedb, or give it the address and port of the node that it is.",
+            "Remove it from the group horaedb. If it is an existing node, restore its address and port.",
         )
 
 
@@ -195,7 +195,7 @@ def member_identity(topology: Topology, observed: Observation, states: States) -
     if not lives(observed) and len(leaders) > 1:
         yield (
             tuple(sorted(host for hosts in leaders.values() for host in hosts)),
-            "they are %d clusters, each with a leader: %s. So it is when members come back that a restore has left out."
+            "they are %d clusters, each with a leader: %s. This happens when members return that were excluded from a restore."
             % (len(leaders), "; ".join(" and ".join(hosts) for hosts in leaders.values())),
             "Stop HoraeMeta on the hosts with the old metadata (systemctl disable --now horaemeta), and replace these members: horaedb.cluster.replace_member.",
         )
@@ -248,7 +248,7 @@ def members_lost(topology: Topology, observed: Observation, states: States) -> F
     elif empty and holding:
         yield (
             hosts,
-            "HoraeMeta's data directory is empty, while the data nodes %s hold data. A HoraeMeta that starts from nothing would overwrite it."
+            "HoraeMeta's data directory is empty, while the data nodes %s hold data. An empty HoraeMeta would overwrite it."
             % ", ".join(sorted(n.host for n in holding)),
             "Restore HoraeMeta with horaedb.cluster.restore (docs/backup.md), which lists the snapshots, or reattach the disk. If you don't need "
             "the data, delete it on the data nodes first.",

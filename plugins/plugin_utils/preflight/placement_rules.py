@@ -125,7 +125,7 @@ def one_identity_twice(topology: Topology) -> Faults:
         if len(nodes) > 1:
             yield (
                 hosts_of(nodes),
-                "all of them call themselves %s, so HoraeMeta would take them for one node." % name,
+                "they all have the name %s, so HoraeMeta would treat them as one node." % name,
                 "Give each its own horaedb_server_addr (or horaedb_grpc_port).",
             )
 
@@ -136,7 +136,7 @@ def member_name(topology: Topology) -> Faults:
         if re.search(r"[=,\s]", member.name):
             yield (
                 (member.host,),
-                "the member name %r has a character that initial-cluster can't carry." % member.name,
+                "the member name %r has a character that isn't allowed in initial-cluster." % member.name,
                 "Set horaemeta_node_name to letters, digits, dots and dashes.",
             )
 
@@ -153,7 +153,8 @@ def advertised_address(topology: Topology) -> Faults:
             if not host or _wildcard(host) or _ipv6(host) or lonely:
                 yield (
                     (member.host,),
-                    "the advertised %s address %r can't be dialled by the others (HoraeMeta forwards to it; wildcard, loopback and IPv6 break that)."
+                    "the advertised %s address %r can't be reached by the other hosts. HoraeMeta can't forward requests to a wildcard, loopback or "
+                    "IPv6 address."
                     % (what, url),
                     "Set horaemeta_address to an IPv4 address or a name of %s that all hosts can reach." % member.host,
                 )
@@ -191,7 +192,7 @@ def machine_twice(topology: Topology, _seen: Any = None, states: Mapping[str, Ho
             if len(same) > 1:
                 yield (
                     hosts_of(same),
-                    "these inventory names all mean the machine at %s." % address,
+                    "these inventory names all refer to the machine at %s." % address,
                     "Keep one of them, or correct ansible_host or %s." % variable,
                 )
         for hosts in same_machine([states[thing.host] for thing in things if thing.host in states]):
@@ -312,7 +313,7 @@ def shared_path(topology: Topology) -> Faults:
         if claim.shared:
             yield (
                 (claim.host,),
-                "the %s directory %s holds files of others." % (claim.kind, claim.path),
+                "the %s directory %s contains files of other programs." % (claim.kind, claim.path),
                 "Set %s to a directory of its own, such as %s." % (claim.variable, claim.usual),
             )
 
@@ -324,7 +325,7 @@ def temporary_path(topology: Topology) -> Faults:
             yield (
                 (claim.host,),
                 "the %s directory %s would be emptied by a reboot or a clean-up." % (claim.kind, claim.path),
-                "Set %s to a directory that lasts, such as %s. Copy there what lies in it, if that is used already, while the daemon is stopped."
+                "Set %s to a permanent directory, such as %s. If the directory is already in use, stop the daemon and copy its files there."
                 % (claim.variable, claim.usual),
             )
 
@@ -353,8 +354,8 @@ def foreign_places(topology: Topology, states: Mapping[str, HostState]) -> Fault
             continue
         owner, filled, real = state.places[claim.path]
         if real != claim.path and replace(claim, path=real).shared:
-            what = "the %s directory %s is a link to %s, which has files of others." % (claim.kind, claim.path, real)
-            yield (claim.host,), what, "Have it lead to a directory of the daemon's own, or set %s to one." % claim.variable
+            what = "the %s directory %s is a link to %s, which contains files of other programs." % (claim.kind, claim.path, real)
+            yield (claim.host,), what, "Point the link to a directory that only the daemon uses, or set %s to such a directory." % claim.variable
         elif filled and owner not in (user, *logs[claim.host, claim.path], state.runs.get(claim.daemon, {}).get("user")):
             yield (
                 (claim.host,),
@@ -371,7 +372,7 @@ def path_in_a_home(topology: Topology) -> Faults:
         if claim.kind in ("data", "state", "install") and claim.path not in HOMES and any(_inside(claim.path, folder) for folder in HOMES):
             yield (
                 (claim.host,),
-                "the %s directory %s lies in a home directory, which the daemon's sandbox (ProtectHome) hides from it." % (claim.kind, claim.path),
+                "the %s directory %s is in a home directory, which the daemon's sandbox (ProtectHome) hides from it." % (claim.kind, claim.path),
                 "Set %s to a directory such as %s." % (claim.variable, claim.usual),
             )
 
@@ -399,6 +400,6 @@ def one_path_twice(topology: Topology) -> Faults:
             if _apart(one, other) and (_inside(one.path, other.path) or _inside(other.path, one.path)):
                 yield (
                     tuple(sorted({one.host, other.host})),
-                    "%s (%s) and %s (%s) are the same or lie in each other on one machine." % (one.path, one.variable, other.path, other.variable),
+                    "%s (%s) and %s (%s) are the same directory or nested on one machine." % (one.path, one.variable, other.path, other.variable),
                     "Give each a directory of its own.",
                 )

@@ -24,7 +24,7 @@ def strategy(name: str) -> Faults:
     last = name.rsplit(".", 1)[-1]
     if last not in IN_STEP and not last.endswith("_linear"):
         what = "the strategy is %s, which doesn't keep the hosts in step." % name
-        yield (), what, "Take it out of ansible.cfg, or set ANSIBLE_STRATEGY=linear. A play of your own needs strategy: linear."
+        yield (), what, "Remove it from ansible.cfg, or set ANSIBLE_STRATEGY=linear. A play of your own needs strategy: linear."
 
 
 @rule("run.forks")
@@ -60,7 +60,7 @@ def restored(states: Mapping[str, HostState]) -> Faults:
     """Report an interrupted restore. The members run, but HoraeMeta reuses table IDs under which data nodes have rows of lost tables."""
     hosts = tuple(host for host, state in states.items() if state.restored)
     if hosts:
-        what = "a restore of HoraeMeta's metadata was cut off: new tables may get the rows of lost ones, and dropped ones keep others from opening."
+        what = "a restore of HoraeMeta's metadata was interrupted. New tables may get the rows of lost tables, and dropped tables may block shards."
         yield hosts, what, "Once all members run: ansible-playbook horaedb.cluster.repair."
 
 
@@ -71,8 +71,8 @@ def restore(topology: Topology, observed: Observation, run_hosts: Sequence[str])
     if left_out:
         yield (
             left_out,
-            "a restore gives all members of the group horaemeta the same metadata, and these are left out of it.",
-            "Take them out of the group for now. When their hosts are back, stop HoraeMeta there (systemctl disable --now horaemeta), and have them join "
+            "a restore gives all members of the group horaemeta the same metadata, but this run excludes these members.",
+            "Remove them from the group for now. When their hosts are back, stop HoraeMeta there (systemctl disable --now horaemeta), and add them "
             "again: horaedb.cluster.replace_member -e horaemeta_replace=%s." % ",".join(left_out),
         )
     voting = sum(member.voting for member in observed.members)

@@ -89,7 +89,7 @@ def fixed_value(topology: Topology, _seen: Optional[Observation], states: States
                 _host, real, wanted = changed[0]
                 yield (
                     [host for host, _real, _value in changed],
-                    "%s is %s, and the cluster was made with %s, under which all of its keys are." % (row.name, wanted, real),
+                    "%s is %s, but the cluster was created with %s, and all of its keys are stored there." % (row.name, wanted, real),
                     "Set %s back to %s. A cluster with another value is a new cluster." % (row.name, real),
                 )
 
@@ -119,7 +119,7 @@ def node_name(topology: Topology, _seen: Optional[Observation], _states: States)
         if node.former_name:
             yield (
                 (node.host,),
-                "HoraeMeta knows this data node as %s, and the inventory makes it %s." % (node.former_name, node.own_name),
+                "HoraeMeta knows this data node as %s, but its name in the inventory is %s." % (node.former_name, node.own_name),
                 "Set horaedb_address, ansible_host, horaedb_server_addr and horaedb_grpc_port back%s" % OR_MOVE,
             )
 

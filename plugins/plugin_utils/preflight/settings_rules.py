@@ -77,7 +77,7 @@ def _of_host(daemon: str, topology: Topology, host: str, values: Vars, doubtful:
     if keys.number(judge.version) != keys.number(version):
         yield (
             VERSION_KNOWN,
-            "%s is %s, of which this collection knows no keys; the file is judged as %s's." % (variable, version, judge.version),
+            "%s is %s, for which this collection has no schema. The file is checked against version %s." % (variable, version, judge.version),
             "Known are: %s." % ", ".join(keys.versions(daemon)),
             variable,
         )
@@ -119,7 +119,7 @@ def _fixed(check: schema_check.Check, environment: Vars) -> Iterator[tuple[Setti
             continue
         shown, wanted = (str(one).lower() if isinstance(one, bool) else one for one in (value, only))
         name = check.schema.paths[path].env
-        what = "%s is %s, and this collection can only do with %s." % (path, shown, wanted)
+        what = "%s is %s, but this collection only supports %s." % (path, shown, wanted)
         yield SettingProblem(tuple(path.split(".")), schema_check.VALUE, what), _in_environment(daemon, name) if name in environment else ""
 
 

@@ -191,7 +191,7 @@ def copied_store(storage: StorageFacts) -> Faults:
     if storage.ours and running and others and storage.taken != storage.place:
         yield (
             tuple(storage.tried),
-            "%s is a copy of %s, to which the data nodes write: what they have written since it was made isn't in there."
+            "%s is a copy of %s, to which the data nodes write: it lacks the rows that they have written since."
             % (storage.place, ", ".join(sorted(others))),
             "Set horaedb_object_store back, and run horaedb.cluster.stop. Then copy the objects, set the new value, and run horaedb.cluster.site.",
         )
@@ -240,7 +240,7 @@ def nodes_joining(storage: StorageFacts) -> Faults:
     elif new and owing:
         yield (
             new,
-            "%s gave shards to other data nodes and went on to run, and HoraeDB may lose rows of a shard that comes back to the same process."
+            "%s gave shards to other data nodes while running, and HoraeDB may lose rows of a shard that comes back to the same process."
             % ", ".join(owing),
             "Take %s out of the group horaedb, run horaedb.cluster.site, which restarts them, and add it after that." % new[0],
         )
@@ -254,9 +254,9 @@ def members_lost(storage: StorageFacts) -> Faults:
         return
     yield (
         tuple(member.host for member in storage.topology.members),
-        "HoraeMeta's data directories are empty, while this cluster's storage (%s) has %s. A HoraeMeta that starts from nothing would overwrite them."
+        "HoraeMeta's data directories are empty, while this cluster's storage (%s) has %s. An empty HoraeMeta would overwrite them."
         % (storage.place, " and ".join(holds)),
-        "Restore HoraeMeta from a snapshot (docs/backup.md). If the data may go, remove the objects below the prefix, with the object %s, "
+        "Restore HoraeMeta from a snapshot (docs/backup.md). If you don't need the data, remove the objects below the prefix, with the object %s, "
         "and the WAL's topics." % (storage.place + "/" + OWNER),
     )
 
@@ -269,9 +269,10 @@ def used_topics(storage: StorageFacts) -> Faults:
     shown = ", ".join(topics[:4]) + (" and %d more" % (len(topics) - 4) if len(topics) > 4 else "")
     yield (
         tuple(storage.tried),
-        "the cluster is new, and the brokers have topics of a HoraeDB already (%s). Their names carry no cluster: two would write into the same ones."
+        "the cluster is new, and the brokers already have topics of HoraeDB (%s). Their names don't include the cluster, so both clusters would write "
+        "to the same topics."
         % shown,
-        "Take other brokers with horaedb_wal.kafka.client.boost_brokers: each HoraeDB cluster needs its own. If no cluster uses them any more, "
+        "Set horaedb_wal.kafka.client.boost_brokers to other brokers: each HoraeDB cluster needs its own. If no cluster uses them any more, "
         "delete them: kafka-topics.sh --bootstrap-server BROKER --delete --topic '(wal|manifest)_(data|meta)_[0-9]+'.",
     )
 
@@ -285,7 +286,7 @@ def clocks_apart(storage: StorageFacts) -> Faults:
     pairs: List[Tuple[str, object]] = [(host, "%+d s" % round(offset - least)) for host, offset in offsets.items()]
     yield (
         tuple(offsets),
-        "the clocks of the data nodes differ (%s); rows get the time of the node that takes them." % by_value(pairs),
+        "the clocks of the data nodes differ (%s); rows get the time of the node that receives them." % by_value(pairs),
         "Run a time service on all of them (systemctl enable --now systemd-timesyncd, or chrony).",
     )
 

@@ -95,7 +95,7 @@ def few_shards(topology: Topology) -> Faults:
             hosts_of(topology.members),
             "DEFAULT_CLUSTER_SHARD_TOTAL is %d for %d data nodes: some nodes would never hold a shard."
             % (topology.shard_total, len(topology.nodes)),
-            "Set horaemeta_default_cluster_shard_total to %d or more before the cluster is made; it can't be changed later."
+            "Set horaemeta_default_cluster_shard_total to %d or more before the cluster is created; it can't be changed later."
             % len(topology.nodes),
         )
 
@@ -144,7 +144,7 @@ def cluster_name(topology: Topology) -> Faults:
 
 @rule("names.root")
 def root_path(topology: Topology) -> Faults:
-    why = "a mismatch switches failover off without a word"
+    why = "a mismatch silently disables failover"
     yield from _named_otherwise(topology, "root_path", topology.root_path, "horaedb_etcd_root_path", why)
     if topology.members and topology.root_path and not topology.root_path.startswith("/"):
         yield (

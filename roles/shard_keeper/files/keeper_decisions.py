@@ -407,7 +407,7 @@ class Keeper:
         settings = self._settings
         young = settings.pause - (now - took_over)
         if young > 0:
-            return Decision(WATCH, "%s; this leadership is young, %.1f s to wait" % (due.why, young), "young " + due.about)
+            return Decision(WATCH, "%s; the leader is new, waiting %.1f s" % (due.why, young), "young " + due.about)
         if now < self._wait_until:
             return Decision(WATCH, "%s; waiting for the last action to take effect" % due.why, "wait " + due.about)
         if not settings.others:

@@ -139,7 +139,7 @@ class LeaderWatch:
             return "%s hangs: %s%s" % (self._settings.member.name, hang_reason, "; " + self.left if self.left else "")
         if own is None:
             return "member %s doesn't answer" % self._settings.member.name
-        return "no hang is seen on member %s" % self._settings.member.name
+        return "member %s doesn't hang" % self._settings.member.name
 
     def interval(self, now: float) -> float:
         """Return the seconds until the next check."""

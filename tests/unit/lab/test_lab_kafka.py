@@ -31,7 +31,7 @@ def test_without_a_recent_java_it_is_a_double(path: pathlib.Path, capsys: pytest
     if java:
         program(path, "java", java)
     kafka.ensure()
-    assert "needs java (17 or newer) and mvn: the tests take a double" in capsys.readouterr().out
+    assert "needs java (17 or newer) and mvn: the tests use a fake" in capsys.readouterr().out
     assert not kafka.can_run()
 
 
@@ -53,5 +53,5 @@ def test_jars_that_cannot_be_fetched_are_no_failure(path: pathlib.Path, capsys: 
     program(path, "mvn", "echo 'mirror is down' >&2; exit 1")
     kafka.ensure()
     said = capsys.readouterr().out
-    assert "the tests take a double of it" in said and "mirror is down" in said
+    assert "the tests use a fake broker" in said and "mirror is down" in said
     assert not kafka.can_run()

@@ -50,7 +50,7 @@ def test_no_leader_and_no_cluster_are_answers(member: Member) -> None:
 @pytest.mark.parametrize("data", [[{"Name": "c"}], [1], "c", {"a": 1}])
 def test_clusters_in_an_unknown_format_are_reported(member: Member, data: object) -> None:
     member.document = {"status": "success", "data": data}
-    with pytest.raises(BadAnswer, match="a shape that isn't known"):
+    with pytest.raises(BadAnswer, match="returned an unknown format"):
         member.api.clusters()
 
 

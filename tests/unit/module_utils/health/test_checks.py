@@ -64,7 +64,7 @@ CASES = {
     ),
     "a member nobody knows": (
         lambda w: w.foreign_members.append({"ID": "255", "name": "stranger"}),
-        [("stranger", "etcd has stranger (id ff), which is no member of the inventory")],
+        [("stranger", "etcd has stranger (id ff), which isn't a member in the inventory")],
     ),
     "a member that never started": (
         lambda w: w.foreign_members.append({"ID": "255"}),
@@ -114,7 +114,7 @@ CASES = {
     ),
     "the view names a stranger": (
         lambda w: (remap(w, 3, "192.0.2.99:8831"), drop(w, "db1", 3)),
-        [("shard", "shard 3 is mapped to 192.0.2.99:8831, which is no data node of the inventory")],
+        [("shard", "shard 3 is mapped to 192.0.2.99:8831, which isn't a data node in the inventory")],
     ),
     "the node doesn't have its shard": (
         lambda w: drop(w, "db1", 3),

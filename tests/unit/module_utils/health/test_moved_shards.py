@@ -84,7 +84,7 @@ def test_the_wait_includes_a_new_node(make_world: Callable[..., World]) -> None:
     without = replace(topology, nodes=topology.nodes[:2])
     verify.write_record(without, observe(without), verify.assignment_of(without, observe(without)), 1.0)
     assert moved_shards.joining(topology, observe(topology)) == ("db3",)
-    with pytest.raises(verify.Failed, match="data node db3 has come, and has no shard yet"):
+    with pytest.raises(verify.Failed, match="data node db3 has joined, but has no shard yet"):
         verify.passed(verify.Gate(topology, settled=True), 0.3, 1, 0.05)
     assert verify.passed(verify.Gate(topology), 0.3, 1, 0.05).notes == ()
     give(world, 0, "db3")

@@ -98,14 +98,14 @@ def test_a_leader_that_is_deposed_during_the_request_does_not_hang(world):
 def test_a_leader_that_failed_the_question_is_not_ready(world):
     """Breaks when a wait takes a leader's name for its answer."""
     world.broken["/api/v1/clusters"] = (500, {"status": "error", "error": "busy"})
-    assert "hasn't answered a question" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
+    assert "hasn't answered a request" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
 
 
 @pytest.mark.parametrize("none", [[], None])
 def test_a_leader_that_has_not_loaded_its_clusters_is_not_ready(world, none):
     """Breaks when a restarted only member, whose name is still the leadership of its process before, is given a data node, which dies of its answer."""
     world.broken["/api/v1/clusters"] = (200, {"status": "success", "data": none})
-    assert "meta1 is named the leader and knows no cluster yet" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
+    assert "meta1 is the leader, but has no cluster yet" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
 
 
 def test_an_observation_keeps_it_on_its_way(world):
@@ -303,7 +303,7 @@ def test_a_member_that_hangs_is_killed_once_it_has_handed_on(world):
     member, unit = cured(world)
     assert (unit.kills, world.moves, world.leader) == (1, [("meta1", "meta2")], "meta2")
     [cure] = world.cures
-    assert cure.member == "name-meta1" and "names itself" in cure.why
+    assert cure.member == "name-meta1" and "reports itself" in cure.why
 
 
 def test_a_successor_that_hangs_is_met_the_same_way(world):

@@ -180,7 +180,7 @@ def test_a_stop_is_allowed_if_the_quorum_is_already_lost(world):
         member.healthy = False
     moved = fulfil(world, "away", "meta1")
     assert moved.after is None
-    assert "no quorum" in moved.why
+    assert "no member is healthy" in moved.why
 
 
 def test_a_single_member_has_no_successor(make_world):

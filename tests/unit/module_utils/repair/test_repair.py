@@ -120,7 +120,7 @@ REFUSED: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
     "a member has no quorum": (lambda w: setattr(w.members["meta2"], "healthy", False), ["not all members are healthy", "meta2"]),
     "a member is a learner": (lambda w: setattr(w.members["meta2"], "learner", True), ["meta2", "a learner"]),
     "a member is behind": (lambda w: setattr(w.members["meta2"], "applied", 10), ["meta2", "behind the leader"]),
-    "a member that nobody knows": (lambda w: w.foreign_members.append({"ID": "77", "name": "x"}), ["no member of the inventory"]),
+    "a member that nobody knows": (lambda w: w.foreign_members.append({"ID": "77", "name": "x"}), ["isn't a member in the inventory"]),
     "a member that follows another leader": (lambda w: setattr(w.members["meta3"], "names", "meta2"), ["meta3"]),
     "no member answers": (lambda w: [m.stop() for m in w.members.values()], ["no leader", "meta1"]),
     "no such cluster": (lambda w: w.clusters.clear(), ["HoraeMeta has no cluster defaultCluster"]),

@@ -360,7 +360,7 @@ def test_another_program_is_not_switched_in(host: FakeHost, says: str) -> None:
     """Breaks when whatever ends with success is taken for the daemon: /bin/true was, on a node that served."""
     first = converge(host, options(product="TinyD"))
     host.answers["tinyd"] = Ran(0, says, "")
-    with pytest.raises(Refused, match="isn't TinyD: to --version it answers"):
+    with pytest.raises(Refused, match="isn't TinyD: with --version it prints"):
         converge(host, options("a = 2\n", "program 2", product="TinyD"))
     assert host.systemd.running == first["generation"]
 
@@ -411,7 +411,7 @@ def test_units_of_somebody_else_are_not_replaced(host: FakeHost) -> None:
     host.write(UNIT_PATH, b"[Service]\nExecStart=/bin/other\n", 0o644, "root")
     with pytest.raises(Refused, match="wasn't installed by this collection"):
         converge(host, options())
-    with pytest.raises(Refused, match="doesn't come from this collection"):
+    with pytest.raises(Refused, match="wasn't installed by this collection"):
         converge(host, options(state="absent"))
     host.remove(UNIT_PATH)
     host.symlink("/dev/null", UNIT_PATH)
@@ -422,7 +422,7 @@ def test_units_of_somebody_else_are_not_replaced(host: FakeHost) -> None:
 def test_a_file_where_a_link_belongs_is_not_lost(host: FakeHost) -> None:
     host.mkdir("/etc/tiny", 0o755, "root")
     host.write("/etc/tiny/tiny.toml", b"mine", 0o644, "root")
-    with pytest.raises(Refused, match="move it away"):
+    with pytest.raises(Refused, match="Move it away"):
         converge(host, options())
 
 
@@ -632,7 +632,7 @@ def test_an_emergency_whose_run_ends_meanwhile_stops_nothing(host: FakeHost, mon
     pid = host.systemd.pid
     monkeypatch.setattr(FakeHost, "orphaned", lambda _self: bool(gone))
     monkeypatch.setattr(service_run, "_before_restart", lambda _options: lambda _clock: gone.append(True))
-    with pytest.raises(Refused, match="is gone, so it is left alone"):
+    with pytest.raises(Refused, match="requested the restart has ended"):
         service_run.run(host, options(state="rerun"))
     assert host.systemd.pid == pid
 

@@ -84,7 +84,7 @@ def test_docker_runs_a_loaded_image_by_its_name(new_host: Callable[..., EngineHo
 def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> None:
     host.mkdir("/opt/tiny", 0o750, "root")
     pathlib.Path(host.at("/tmp/image")).write_text(archived(2))
-    with pytest.raises(Refused, match="no image %s.*Look there" % archived(1)):
+    with pytest.raises(Refused, match="have the image %s.*Look there" % archived(1)):
         run.run(host, image_options(archived(1), image={"archive": True, "path": "/tmp/image", "hint": "Look there."}))
 
 
@@ -111,8 +111,8 @@ def test_what_cannot_be_had_or_proved_leaves_the_old_one_running(host: EngineHos
     [
         (Ran(126, "", "Error: OCI runtime error: runc: NoCgroups"), "Install crun"),
         (Ran(126, "", "exec /usr/bin/tinyd: exec format error"), "another architecture"),
-        (Ran(127, "", "crun: executable file `/usr/bin/tinyd` not found: No such file or directory"), "somewhere else in the image"),
-        (Ran(124, "", ""), "had not ended after 90 s"),
+        (Ran(127, "", "crun: executable file `/usr/bin/tinyd` not found: No such file or directory"), "program's path in the image"),
+        (Ran(124, "", ""), "timed out after 90 s"),
         (Ran(125, "", "docker: Error response from daemon: no room.\n\nRun 'docker run --help' for more information"), "125: docker: Error response from daemon: no room."),
         (Ran(126, "", 'docker: Error: permission denied.\ntime="x" level=error msg="error waiting"'), "126: docker: Error: permission denied."),
         (Ran(3, "", ""), "exit status 3: it printed nothing."),

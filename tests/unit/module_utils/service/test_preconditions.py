@@ -53,7 +53,7 @@ def test_listeners_are_read_from_both_tables() -> None:
         (8080, "0.0.0.0", "port 8080 is held by pid 9 \\(python3\\)"),
         (8080, "127.0.0.1", "pid 9"),
         (2375, "192.0.2.11", "pid 9"),
-        (2376, "192.0.2.11", "a process that can't be seen from here"),
+        (2376, "192.0.2.11", "an unknown process"),
     ],
 )
 def test_a_taken_port_is_refused_with_its_holder(port: int, bind: str, holder: str) -> None:
@@ -74,5 +74,5 @@ def test_a_real_listener_is_found() -> None:
 def test_space_names_every_full_filesystem(tmp_path: pathlib.Path) -> None:
     host = TargetHost(None)
     preconditions.space(host, {str(tmp_path / "not" / "there"): 1})
-    with pytest.raises(Refused, match="(?s)/not/there has .* MiB free and .* MiB are wanted"):
+    with pytest.raises(Refused, match="(?s)/not/there has .* MiB free, but .* MiB are needed"):
         preconditions.space(host, {str(tmp_path / "not" / "there"): 1 << 60})

@@ -35,8 +35,8 @@ PATH = "/opt/tiny/generations/.new-1/tinyd"
         (Ran(CANNOT_RUN, "", PATH + ": Exec format error"), False, "another architecture than x86_64"),
         (Ran(CANNOT_RUN, "", PATH + ": Permission denied"), True, "mounted noexec"),
         (Ran(CANNOT_RUN, "", PATH + ": Permission denied"), False, "service user"),
-        (Ran(CANNOT_RUN, "", PATH + ": No such file or directory"), False, "another C library"),
-        (Ran(TIMED_OUT, "", ""), False, "had not ended after 20 s"),
+        (Ran(CANNOT_RUN, "", PATH + ": No such file or directory"), False, "different C library"),
+        (Ran(TIMED_OUT, "", ""), False, "timed out after 20 s"),
         (Ran(3, "", ""), False, "exit status 3: it printed nothing"),
     ],
 )

@@ -88,7 +88,7 @@ def test_a_broker_that_is_down_and_then_another_one_that_is_up(broker: Broker) -
     """HoraeDB goes through its list: one that answers is enough."""
     with refused() as port:
         words = ("127.0.0.1:%d" % port, "connection refused", "nc -vz 127.0.0.1 %d" % port, "horaedb_wal.kafka.client.boost_brokers")
-        judged(attempt(table("127.0.0.1:%d" % port), TIMEOUT), "wal.connect", "ends within 2 s", *words)
+        judged(attempt(table("127.0.0.1:%d" % port), TIMEOUT), "wal.connect", "exits within 2 s", *words)
         judged(attempt(table("127.0.0.1:%d" % port, broker.name), TIMEOUT), "wal.connect", *words, severity="warning")
 
 
@@ -108,15 +108,15 @@ def test_black_holes_take_their_time_together() -> None:
 @pytest.mark.parametrize(
     ("raw", "why"),
     [
-        (b"HTTP/1.1 400 Bad Request\r\n\r\n", "isn't Kafka's protocol"),
-        (struct.pack(">i", 3) + b"abc", "isn't Kafka's protocol"),
+        (b"HTTP/1.1 400 Bad Request\r\n\r\n", "isn't in Kafka's protocol"),
+        (struct.pack(">i", 3) + b"abc", "isn't in Kafka's protocol"),
         (struct.pack(">ii", 4, 99), "another request"),
         (struct.pack(">ii", 4, 1), "cut off"),
         (struct.pack(">iih", 10, 1, 35) + bytes(4), "error 35"),
         (struct.pack(">iihi", 10, 1, 0, 2**31 - 1), "cut off"),
-        (struct.pack(">iihi", 10, 1, 0, 0), "doesn't know version 1"),
-        (b"\0\0", "hung up"),
-        (b"", "hung up"),
+        (struct.pack(">iihi", 10, 1, 0, 0), "doesn't support version 1"),
+        (b"\0\0", "closed the connection"),
+        (b"", "closed the connection"),
     ],
 )
 def test_what_is_no_broker(broker: Broker, raw: bytes, why: str) -> None:
@@ -126,7 +126,7 @@ def test_what_is_no_broker(broker: Broker, raw: bytes, why: str) -> None:
 
 def test_a_broker_that_is_too_new(broker: Broker) -> None:
     broker.versions[3] = (4, 13)
-    judged(attempt(table(broker.name), TIMEOUT), "wal.kafka", "doesn't know version 1 of the metadata request")
+    judged(attempt(table(broker.name), TIMEOUT), "wal.kafka", "doesn't support version 1 of the metadata request")
 
 
 def test_every_broker_is_reached_where_it_says_it_is(broker: Broker) -> None:

@@ -179,7 +179,7 @@ def test_a_table_that_only_horaemeta_has_is_forgotten_there_and_created_again(wo
     world.members["meta1"].api.stop()
     monkeypatch.setattr(verify.Gate, "look", lambda _gate, _cure: (None, []))
     notes = prove(world, timeout=5).notes
-    assert "horaedb_cluster_smoke of the write-read test was half made" in notes[0]
+    assert "horaedb_cluster_smoke of the write-read test was incomplete" in notes[0]
     assert "ansible-playbook horaedb.cluster.restart" in notes[0], "the shard's version differs until then"
     assert len(notes) == 1
     assert list(world.tables) == [write_read_test.TABLES[0]]

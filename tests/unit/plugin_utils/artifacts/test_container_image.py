@@ -59,20 +59,20 @@ def test_a_name_always_has_its_registry(name: str, full: str) -> None:
 
 @pytest.mark.parametrize("src", ["build/horaedb-server", "https://example.com/horaedb-server", "", ["docker://a/b@" + DIGEST]])
 def test_what_is_no_image_is_refused(src: object) -> None:
-    with pytest.raises(Refused, match="podman runs images, and .* is none"):
+    with pytest.raises(Refused, match="podman runs images, but .* isn't an image"):
         of(src)
 
 
 @pytest.mark.parametrize("src", ["https://me:canary@example.com/db?token=canary", ["https://me:canary@example.com/db", "/x"]])
 def test_what_is_no_image_is_named_without_its_password(src: object) -> None:
     """Breaks when a refusal shows a login."""
-    with pytest.raises(Refused, match="and https://example.com/db.* is none") as caught:
+    with pytest.raises(Refused, match="but https://example.com/db.* isn't an image") as caught:
         of(src)
     assert "canary" not in str(caught.value)
 
 
 def test_a_checksum_besides_a_digest_is_refused() -> None:
-    with pytest.raises(Refused, match="by no checksum besides"):
+    with pytest.raises(Refused, match="Remove the checksum"):
         of("docker://apache/horaedb-server@" + DIGEST, DIGEST)
 
 
@@ -94,7 +94,7 @@ def test_an_image_for_several_architectures_in_an_archive(tmp_path: Path) -> Non
     image = {"engine": "podman", "src": "oci-archive:%s:v1" % layout.archive(tmp_path / "oci.tar")}
     found = [host_image(image, str, architecture).reference for architecture in ("amd64", "arm64")]
     assert found == [manifest["config"]["digest"] for manifest in manifests]
-    with pytest.raises(Refused, match="no image for linux/riscv64 in it, but for linux/amd64, linux/arm64"):
+    with pytest.raises(Refused, match="no image for linux/riscv64, only for linux/amd64, linux/arm64"):
         host_image(image, str, "riscv64")
 
 

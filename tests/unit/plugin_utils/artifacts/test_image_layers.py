@@ -72,7 +72,7 @@ def test_what_a_container_would_see(layout: Layout, layers: Any, content: bytes)
         pytest.param([[OLD], [member("usr", b"a file")]], "there is no", id="a file instead of its folder"),
         pytest.param([[member("opt/horaedb-server", b"x")]], "there is /opt/horaedb-server", id="elsewhere"),
         pytest.param([[folder("usr/bin/horaedb-server")]], "is not a file", id="a folder"),
-        pytest.param([[symlink("usr/bin/horaedb-server", "horaedb-server")]], "leads in a circle", id="a circle"),
+        pytest.param([[symlink("usr/bin/horaedb-server", "horaedb-server")]], "loop of links", id="a circle"),
         pytest.param([[symlink("usr/bin/horaedb-server", "/nowhere")]], "there is no", id="a link to nothing"),
         pytest.param([[symlink("usr/bin/horaedb-server", "../../../../etc/passwd")]], "there is no", id="a link out of the image"),
         pytest.param([[member("usr/bin/horaedb-server", b"x", mode=0o644)]], r"can't be executed \(mode 0644\)", id="not executable"),
@@ -95,7 +95,7 @@ def test_the_image_for_the_architecture(layout: Layout) -> None:
 
 def test_an_image_for_another_architecture(layout: Layout) -> None:
     layout.image([layer(OLD)], architecture="arm64")
-    with pytest.raises(Refused, match="built for arm64, and amd64 is wanted"):
+    with pytest.raises(Refused, match="built for arm64 instead of amd64"):
         program(layout)
 
 
@@ -106,7 +106,7 @@ def test_one_of_several_images(layout: Layout) -> None:
     for words, choice in (("more than one of its 2 images may be meant", {}), ("none of its 2 images is v3", {"tag": "v3"})):
         with pytest.raises(Refused, match=words):
             program(layout, **choice)
-    with pytest.raises(Refused, match="another image than was meant"):
+    with pytest.raises(Refused, match="instead of sha256:"):
         program(layout, digest="sha256:" + "0" * 64)
 
 
@@ -171,7 +171,7 @@ def test_an_archive(layout: Layout, tmp_path: pathlib.Path) -> None:
         extract(layers_of(files, "", "", "amd64"), PATH, out.write)
     assert out.getvalue() == b"old"
     path.write_bytes(path.read_bytes()[:1500])
-    with pytest.raises(Refused, match="no tar archive, or a part of one|missing|damaged"), archive_files(path) as files:
+    with pytest.raises(Refused, match="isn't a complete tar archive|missing|damaged"), archive_files(path) as files:
         extract(layers_of(files, "", "", "amd64"), PATH, out.write)
 
 
@@ -194,8 +194,8 @@ def test_what_docker_saves(tmp_path: pathlib.Path) -> None:
     for tag, digest, diff_id, architecture, words in (
         ("", "", right, "amd64", ""),
         ("v1", "", right, "amd64", ""),
-        ("v2", "", right, "amd64", "0 of its 1 images are meant; there are: example.com/db:v1"),
-        ("", right, right, "amd64", "no digest of its own"),
+        ("v2", "", right, "amd64", "0 of its 1 images match. It contains: example.com/db:v1"),
+        ("", right, right, "amd64", "has no digest"),
         ("", "", "sha256:" + "0" * 64, "amd64", "is damaged"),
         ("", "", right, "arm64", "built for arm64"),
     ):
@@ -212,5 +212,5 @@ def test_what_docker_saves(tmp_path: pathlib.Path) -> None:
 def test_an_archive_of_something_else(tmp_path: pathlib.Path) -> None:
     with tarfile.open(tmp_path / "x.tar", "w"):
         pass
-    with pytest.raises(Refused, match="it is no image"), archive_files(tmp_path / "x.tar") as files:
+    with pytest.raises(Refused, match="it isn't an image"), archive_files(tmp_path / "x.tar") as files:
         layers_of(files, "", "", "amd64")

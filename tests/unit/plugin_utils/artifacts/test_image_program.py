@@ -224,7 +224,7 @@ def test_a_registry_that_hangs(cache: pathlib.Path) -> None:
         ('level=fatal msg="a: name unknown: repository name not known to registry"', "it has no such image ("),
         ('level=fatal msg="pinging: http: server gave HTTP response to HTTPS client"', "horaedb_cluster_registry_tls_verify=false ("),
         ('level=fatal msg="happened during read: Digest did not match, expected sha256:1, got sha256:2"', "doesn't match the digest ("),
-        ('level=warning msg="x"\nlevel=fatal msg="reading blob: unexpected EOF"', "broke off in the middle: try again ("),
+        ('level=warning msg="x"\nlevel=fatal msg="reading blob: unexpected EOF"', "transfer was interrupted: try again ("),
         ("a bare word.", "a bare word"),
         ("", "skopeo printed nothing"),
     ],
@@ -261,7 +261,7 @@ def test_an_archive_needs_neither_a_network_nor_skopeo(layout: Layout, tmp_path:
     for src in ("oci-archive:db.tar", "oci-archive:%s/db.tar@%s" % (tmp_path, digest)):
         source = named(src)
         assert source.local().read_bytes() == CONTENT and source.sha256() == SHA256 and source.remarks() == []
-    with pytest.raises(Refused, match="another image than was meant"):
+    with pytest.raises(Refused, match="instead of sha256:"):
         named("oci-archive:db.tar@sha256:" + "0" * 64).sha256()
     with pytest.raises(Refused, match="there is no /opt/db in it; there is"[:24]):
         named("oci-archive:db.tar", image_path="/opt/db").sha256()

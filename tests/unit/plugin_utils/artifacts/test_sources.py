@@ -89,7 +89,7 @@ def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
     ("path", "words"),
     [
         ("/missing", "/missing answers 404"),
-        ("/cut", "broke off after 100 of 9000 bytes"),
+        ("/cut", "ended after 100 of 9000 bytes"),
         ("/program", "sha256:" + SHA256),
     ],
 )
@@ -114,7 +114,7 @@ def test_mirrors_are_tried_in_their_order_and_what_failed_is_told(tmp_path: path
     assert Handler.asked == ["/missing", "/cut", "/other", "/program"]
     words = (
         "/missing answers 404",
-        "/cut broke off after 100 of 9000",
+        "/cut ended after 100 of 9000",
         "/other returned a file with sha256:",
         "127.0.0.1:1/x: Connection refused",
     )
@@ -159,7 +159,7 @@ def test_a_file_that_nothing_vouches_for_is_fetched_once_in_a_run_and_told(tmp_p
     assert unchecked("two").local().read_bytes() == b"changed" and len(Handler.asked) == 2
     unchecked("two").local().unlink()
     (tmp_path / "www" / "program").write_bytes(b"again")
-    with pytest.raises(Refused, match="another file"):
+    with pytest.raises(Refused, match="two different files"):
         unchecked("two").local()
 
 

@@ -131,7 +131,7 @@ def test_a_restore_needs_a_lost_quorum(voting: int, refused: int) -> None:
 def test_a_restore_waits_for_nobody_who_is_left_out() -> None:
     """Breaks when a dead member's host is left out as the message about it says, and the others then wait for a quorum that it is part of."""
     [found] = run_rules.restore(good(), Observation((), ()), ["meta2", "meta3", "db1"])
-    assert found.hosts == ("meta1",) and "Take them out of the group" in found.change
+    assert found.hosts == ("meta1",) and "Remove them from the group" in found.change
 
 
 def test_a_value_that_ansible_has_cut_off_is_refused() -> None:

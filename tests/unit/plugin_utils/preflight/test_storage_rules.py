@@ -143,7 +143,7 @@ REFUSED = [
     Case("the same names in an empty store elsewhere", looked(living(), running("http://s3.example.org")), ["store.moved"], ["http://s3.example.org"]),
     Case("its own objects under empty members", looked(owner=OURS, holds=True), ["store.members-empty"], ["meta1, meta2, meta3", "objects", "snapshot"]),
     Case("its own topics under empty members", looked(owner=OURS, topics=TOPICS), ["store.members-empty"], ["has topics", PLACE + "/.horaedb-cluster-owner"]),
-    Case("topics of a HoraeDB", looked(topics=TOPICS), ["wal.topics"], ["manifest_data_0", "and 1 more", "boost_brokers", "kafka-topics.sh"]),
+    Case("topics of HoraeDB", looked(topics=TOPICS), ["wal.topics"], ["manifest_data_0", "and 1 more", "boost_brokers", "kafka-topics.sh"]),
     Case("topics under members alone", looked(nobody_yet(), topics=TOPICS[:1]), ["wal.topics"], ["(manifest_data_0)"]),
     Case("topics beside another's mark", looked(topics=TOPICS, owner=OTHERS), ["store.foreign", "wal.topics"]),
     Case(
