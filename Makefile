@@ -9,10 +9,10 @@ help: ## show this
 demo: ## deploy a cluster on six container hosts and print a query
 	$(LAB) demo
 
-test: ## lint, unit tests, and a deployment on container hosts
+test: ## lint, unit tests of the Python code, and a deployment on container hosts
 	$(LAB) test --suite quick
 
-test-all: ## the other stages: sanity, build, contract, hosts, and the other Molecule scenarios
+test-all: ## the other stages: unit tests with Ansible, sanity, build, contract, hosts, and the other Molecule scenarios
 	$(LAB) test --suite rest
 
 lint unit browser sanity build contract hosts: ## run one stage of the tests: lint, unit, browser, sanity, build, contract or hosts

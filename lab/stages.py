@@ -17,7 +17,7 @@ from lab.paths import ROOT
 MOLECULE = ROOT / "molecule"
 MOLECULE_PREFIX = "molecule:"
 # `make test` runs these stages, and `make test-all` the rest.
-QUICK = ("lint", "unit", "molecule:standalone")
+QUICK = ("lint", "unit:python", "molecule:standalone")
 SUITES = ("quick", "rest")
 # These measure outages and costs, or depend on timing. Only one runs at a time; stages beside it run at low priority.
 # Two of them at the same priority slowed each other down so much that nothing was gained.
@@ -52,6 +52,11 @@ TYPED = [
 ]
 # Sessions of antsibull-nox.toml. docs-check needs its own environment, so its command is called directly.
 NOX_SESSIONS = ("extra-checks", "license-check")
+# The unit tests of code that Ansible runs. They take as long as all other unit tests together.
+WITH_ANSIBLE = tuple(
+    f"tests/unit/{name}" for name in ("action", "callback", "modules", "roles", "test_examples.py", "test_playbooks.py", "test_tags.py", "test_validate.py")
+)
+WITHOUT_ANSIBLE = ("tests/unit", "tests/simulator", *(f"--ignore={path}" for path in WITH_ANSIBLE))
 # Unit tests mostly wait for processes, etcd and timers, so several can run at once.
 AT_A_TIME = ("-n", "4")
 # Don't set faulthandler_timeout: it reads the stacks of running threads, which sometimes crashes Python 3.11, and a story takes longer than any useful
@@ -155,8 +160,9 @@ def scenarios() -> list[str]:
 def every_stage() -> list[Stage]:
     return [
         Stage("lint", _lint, DEADLINE, tests=False, beside=True, first=True),
-        # Its daemons must answer within a second, so it runs at normal priority.
-        Stage("unit", _pytest(*AT_A_TIME, "tests/unit", "tests/simulator"), DEADLINE, (VENV, TOOL, KAFKA)),
+        # Their daemons must answer within a second, so they run at normal priority.
+        Stage("unit:python", _pytest(*AT_A_TIME, *WITHOUT_ANSIBLE), DEADLINE, (VENV, TOOL, KAFKA)),
+        Stage("unit:ansible", _pytest(*AT_A_TIME, *WITH_ANSIBLE), DEADLINE, (VENV, TOOL, KAFKA)),
         Stage("sanity", sanity.check, DEADLINE, beside=True, first=True),
         # It takes half a minute, and another half to install a browser that no other stage needs.
         Stage("browser", _pytest("tests/browser"), 600, (VENV, BROWSER), on_request=True),
