@@ -3,6 +3,7 @@ minor_changes:
   - backup_data.yml, restore_data.yml - save and restore the rows of data nodes with local storage.
   - replace_disk.yml - returns a data node to service after the loss of its disk, without a backup.
 bugfixes:
+  - replace_member.yml, replace_disk.yml - create the data directory if it was lost with the disk.
   - schedule_backups.yml - takes a first snapshot and fails if it can't. Run it once on members that already have the timer.
   - restore.yml - new tables no longer get the IDs, and so the rows, of lost tables.
   - restore.yml, restore_data.yml, repair.yml - a table that only HoraeMeta lists no longer keeps its shard from opening.

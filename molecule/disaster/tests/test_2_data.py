@@ -75,7 +75,7 @@ def test_a_disk_without_a_copy_costs_its_own_tables_and_no_other(operator: Opera
     lose_disk(db2)
     db2.check_output("ln -s wal /var/lib/horaedb/wal")
     operator.refused("replace_disk", "--limit", "db2", expect=("the data directory can't be read", "/var/lib/horaedb/wal"), **consent)
-    db2.check_output("rm /var/lib/horaedb/wal")
+    db2.check_output("rm -r /var/lib/horaedb")  # as with a new disk that is mounted further up
     operator.refused("replace_disk", "--limit", "db2", expect=(table, "-e horaedb_lost_disk=db2"))
     forget = "TASK [horaedb.cluster.horaedb : Delete the metadata of lost tables"
     operator.killed("replace_disk", "--limit", "db2", at={"with its tables forgotten": [forget, "changed: [db2]"]}, **consent)

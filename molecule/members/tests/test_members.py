@@ -77,7 +77,8 @@ def _answers(urls: Sequence[str]) -> bool:
 
 
 def wipe(machines: Machines, member: str) -> None:
-    machines.on(member).check_output("systemctl stop horaemeta && rm -rf /var/lib/horaemeta/*")
+    """meta1 loses the directory too, as with a new disk that is mounted further up."""
+    machines.on(member).check_output("systemctl stop horaemeta && rm -rf /var/lib/horaemeta" + ("" if member == "meta1" else "/*"))
 
 
 @pytest.mark.parametrize("member", ["meta1", "meta2", "meta3"])

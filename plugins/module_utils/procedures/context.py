@@ -177,6 +177,15 @@ class Daemon:
         timeout = max(self.limits["ready_timeout"], self.limits["stop_timeout"] + 30)
         return bool(self._apply("stopped", dict(settings, ready_timeout=timeout))["changed"])
 
+    def create_directories(self) -> None:
+        """Create the missing directories after the loss of a disk. An ordinary start doesn't, because the disk may only be unmounted."""
+        machine, definition = self._context.machine, "/etc/tmpfiles.d/%s.conf" % self.layout.name
+        # A reinstalled host gets its directories together with this file.
+        if machine.stat(definition) and self._context.may_change():
+            ran = machine.run(["systemd-tmpfiles", "--create", definition])
+            if ran.rc != 0:
+                raise ProcedureFailed("the directories in %s can't be created: %s. Check the disk." % (definition, ran.output), "disk.directories")
+
     def check_start(self) -> None:
         """Refuse a used port or a full disk, without starting anything."""
         service.activate(self._context.machine, self._options("started"), self._result.get("generation") or "", check_mode=True)

@@ -34,6 +34,8 @@ def take_data_node_out(
     context.once(begin_downtime, manual)
     restart_only_member(context, has_data=not disk_lost)
     stop_data_node(context, at_boot=not (manual or disk_lost))  # a boot must not start it on a missing or empty disk
+    if disk_lost:
+        context.horaedb.create_directories()
     if not context.topology.static:
         wait_for_others(context, shards_have_moved=not context.check_mode)
     elif not (brief or disk_lost):

@@ -19,6 +19,7 @@ def join_member(context: Context) -> None:
     context.renew_lock("add the member on %s" % context.host)
     context.horaemeta.check_start()
     context.changed = True
+    context.horaemeta.create_directories()
     if membership.joined() is Joined.NOT_YET:
         empty_data_directory(context)  # first, because later the directory has the learner's data
         if context.may_change():

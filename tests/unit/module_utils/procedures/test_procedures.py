@@ -25,13 +25,17 @@ class Machine:
     def __init__(self):
         self.requests, self.commands, self.options = [], [], {}
         self.is_orphan, self.failing, self.passwd = False, "", ""
+        self.files = ["/etc/tmpfiles.d/horaedb.conf"]
 
     def orphaned(self):
         return self.is_orphan
 
+    def stat(self, path):
+        return path in self.files
+
     def run(self, command):
         self.commands.append(command[0])
-        return Ran(0, self.passwd, "")
+        return Ran(int(command[0] == self.failing), self.passwd, "")
 
     def apply(self, options, *_more):
         self.requests.append("%s %s" % (options["name"], options["state"]))
@@ -113,6 +117,25 @@ def test_a_boot_starts_no_data_node_without_its_disk(world, on_db1, options, at_
     assert run(context, "take_data_node_out", options) == {}
     assert context.machine.options["at_boot"] is at_boot and context.machine.options["protection"]
     assert downtime.noted(world.topology, "db1").by_hand is ("manual" in options)
+
+
+@pytest.mark.parametrize(
+    ("disk_lost", "check_mode", "is_installed", "commands"),
+    [(True, False, True, ["systemd-tmpfiles"]), (False, False, True, []), (True, True, True, []), (True, False, False, [])],
+)
+def test_directories_are_only_created_for_a_lost_disk(world, on_db1, disk_lost, check_mode, is_installed, commands):
+    """Breaks when a node can't start on a new disk, or when it starts on an empty directory because its disk is unmounted."""
+    context = replace(on_db1(world), check_mode=check_mode)
+    if not is_installed:
+        context.machine.files.clear()
+    assert run(context, "take_data_node_out", {"disk_lost": disk_lost}) == {}
+    assert context.machine.commands == commands
+
+
+def test_a_directory_that_cannot_be_created_stops_the_procedure(world, on_db1):
+    context = on_db1(world)
+    context.machine.failing = "systemd-tmpfiles"
+    assert run(context, "take_data_node_out", {"disk_lost": True})["kind"] == "disk.directories"
 
 
 @pytest.mark.parametrize(("frozen", "owners", "kind"), [(True, [], "downtime.frozen"), (None, ["db2"], "downtime.former_owners"), (False, ["db1"], None)])
