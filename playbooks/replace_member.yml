@@ -12,7 +12,8 @@
     - name: Check that horaemeta_replace is a member
       ansible.builtin.fail:
         msg: >-
-          Name the member to replace: -e horaemeta_replace=HOST, with one or more of {{ ansible_play_hosts_all | join(',') }}. No host has been touched.
+          horaemeta_replace is "{{ horaemeta_replace | default('') }}", but must name the member to replace: -e horaemeta_replace=HOST, with one or more of
+          {{ ansible_play_hosts_all | join(',') }}. No host has been touched.
       when: horaemeta_replace | default('') | trim(',') | split(',') is not subset(ansible_play_hosts_all)
       run_once: true
 

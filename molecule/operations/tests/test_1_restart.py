@@ -105,9 +105,9 @@ def test_neither_a_restart_nor_a_downtime_applies_anything(
 ) -> None:
     """Breaks when a restart or a downtime applies a configuration that was changed but not deployed."""
     view, before = cluster.assert_whole(), running()
-    operator.refused("restart", expect=("differs from the inventory", "stage generation"), **CHANGE)
+    operator.refused("restart", expect=("differs from the inventory", "HoraeDB", "configuration"), **CHANGE)
     begin = {"horaedb_downtime": "begin"}
-    operator.refused("downtime", "--limit", "db1", extra=begin, expect=("db1", "differs from the inventory", "generation"), **CHANGE)
+    operator.refused("downtime", "--limit", "db1", extra=begin, expect=("db1", "differs from the inventory", "configuration"), **CHANGE)
     assert replaced(before, running()) == set() and keys.downtimes() == {}
     assert cluster.assert_whole() == view
     # After the refusal, nothing of the change is left on the hosts.

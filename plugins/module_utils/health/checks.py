@@ -30,7 +30,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import ass
 SILENT = "silent"  # a host without any answer, for example before its first deployment
 MEMBER = "member"
 FOLLOWER = "follower"  # a member that reports another leader, or none
-STRANGER = "stranger"  # a member that isn't in the inventory
+STRANGER = "stranger"  # a member that isn't in the inventory, or has never started
 HUNG = "hung"  # a member that deadlocked at an election (leadership/hung.py) and must be killed
 LEADER = "leader"
 CLUSTER = "cluster"
@@ -86,7 +86,10 @@ def member_problems(topology: Topology, seen: Observation, away: Collection[str]
         findings.append(Problem(LEADER, disagreement(seen)))
     known = {member.name for member in topology.members}
     for entry in seen.etcd_members or ():
-        if entry.name not in known:
+        joining = next((member.host for member in topology.members if not entry.name and entry.is_at(member)), None)
+        if joining:
+            findings.append(Problem(STRANGER, "the member on %s was added to etcd, but has never started" % joining))
+        elif entry.name not in known:
             who = entry.name or "a member that was added and never started"
             findings.append(Problem(STRANGER, "etcd has %s (id %x), which isn't a member in the inventory" % (who, entry.id)))
     return findings

@@ -215,8 +215,8 @@ def epilogue(operation: Operation, message: str, before: Daemons, after: Daemons
         [
             "%s stopped: %s" % (operation.what, headline(message) or "see above"),
             "Changed so far: %s." % ("; ".join(changed) if changed else "no version and no configuration of a running daemon"),
-            "Running now: %s." % ("; ".join("%s on %s" % (what, ", ".join(hosts)) for what, hosts in runs.items()) or "unknown"),
-            "Fix the cause and run the same command again. It resumes from here.%s" % (" " + lock if lock else ""),
+            "Installed: %s." % ("; ".join("%s on %s" % (what, ", ".join(hosts)) for what, hosts in runs.items()) or "unknown"),
+            "Fix the cause and run the playbook again. It resumes from here.%s" % (" " + lock if lock else ""),
         ]
     )
 

@@ -118,7 +118,8 @@ class RunState:
             is_new = result.get("generation") != result.get("current")
             differs = is_new or result.get("stale") or result.get("damaged") or result.get("generation") != result.get("running")
             if is_new if boolean(self.value("operation_may_be_down", False)) else differs:
-                changes += result.get("steps") or ["generation %s of %s" % (result["generation"], daemon)]
+                steps = [] if is_new else result.get("steps")
+                changes += steps or ["%s doesn't run its new program or configuration yet" % daemon]
         return changes
 
     def excluded_running_hosts(self) -> list[str]:

@@ -29,7 +29,9 @@ SCHEMA = 1
 REMEDIES = {
     checks.SILENT: "Check its log on that host. horaedb.cluster.site starts stopped daemons. If a disk is lost, see docs/troubleshooting.md#disasters.",
     checks.MEMBER: "Check HoraeMeta's log on that host. If the member has lost its disk, run horaedb.cluster.replace_member.",
-    checks.STRANGER: "Remove it with horaedb.cluster.remove_member, or add its host to the group horaemeta.",
+    checks.STRANGER: (
+        "If horaedb.cluster.replace_member has failed, run it again. Otherwise run horaedb.cluster.remove_member, or add the host to the group horaemeta."
+    ),
     checks.LEADER: "An election takes up to 16 s. Run this again.",
     checks.CLUSTER: "Check HoraeMeta's log on the leader. If the inventory doesn't match the cluster, preflight names the variable to change.",
     checks.NODE: "Check HoraeDB's log on that host. horaedb.cluster.site starts stopped daemons.",

@@ -4,5 +4,5 @@
   ansible.builtin.fail:
     msg: >-
       {{ inventory_hostname }} differs from the inventory: {{ lookup('horaedb.cluster.run', 'pending_changes') | join(', ') }}. Nothing was restarted.
-      Run horaedb.cluster.site to apply the changes, or revert them in the inventory and run the same command again.
+      Run horaedb.cluster.site to apply the changes (--check --diff shows them), or revert them in the inventory.
   when: lookup('horaedb.cluster.run', 'pending_changes') | length > 0

@@ -70,6 +70,10 @@ CASES = {
         lambda w: w.foreign_members.append({"ID": "255"}),
         [("stranger", "etcd has a member that was added and never started (id ff)")],
     ),
+    "a member of the inventory that never started": (
+        lambda w: w.foreign_members.append({"ID": "255", "peerURLs": [w.topology.members[1].peer_url]}),
+        [("stranger", "the member on meta2 was added to etcd, but has never started")],
+    ),
     "a node is down": (
         lambda w: w.nodes["db2"].http.stop(),
         [

@@ -393,7 +393,7 @@ def test_the_epilogue_of_a_failure_says_how_things_stand() -> None:
     assert "restart.yml stopped: db2: not ready\n" in text
     assert "horaedb 2.1.0 -> 2.2.0 on db1" in text
     assert "horaedb 2.1.0 on db2" in text
-    assert "same command again" in text
+    assert "run the playbook again" in text
 
 
 def test_a_heading_is_told_with_what_it_announces() -> None:
