@@ -128,6 +128,12 @@ staged:
   description: Generation that the next restart activates.
   type: str
   returned: always
+differs:
+  description: The parts in which RV(current) differs from the desired generation, V(program) and V(configuration). The unit counts as configuration.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.6.0
 damaged:
   description: Whether a file or the image of the desired generation is missing or was changed on the host. Only true in check mode.
   returned: success

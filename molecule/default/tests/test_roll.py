@@ -71,7 +71,7 @@ def test_the_plan_lists_the_restarts(operator: Operator, cluster: Cluster, proce
     run = operator.run(path="playbooks/plan.yml", horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
     assert run.rc == 0, run.output
     nodes = ", ".join(cluster.nodes)
-    assert re.search("configuration .* horaedb on %s\n" % nodes, run.output), run.output
+    assert re.search("the configuration of horaedb on %s\n" % nodes, run.output), run.output
     assert re.search("restart data nodes.*%s" % nodes, run.output) and "restart members" not in run.output
     assert processes() == before
 

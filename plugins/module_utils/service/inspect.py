@@ -115,6 +115,24 @@ def manifest(host: Looking, directory: str) -> Mapping[str, Any]:
     return _json(host.read(posixpath.join(directory, MANIFEST)))
 
 
+def differences(host: Looking, desired: Desired, generation: Optional[str]) -> List[str]:
+    """Return the parts in which `generation` differs from the desired state: `program`, `configuration`, or both."""
+    if generation is None or generation == desired.generation or desired.staged:
+        return []
+    directory = desired.layout.generation(generation)
+    known = manifest(host, directory)
+    image_reference = desired.image.reference if desired.image else None
+    same_program = (known.get("sha256"), known.get("image")) == (desired.binary.sha256 if desired.binary else None, image_reference)
+    # A unit contains the names of its generation and its image.
+    former_unit = desired.unit.replace(desired.generation, generation)
+    if image_reference:
+        former_unit = former_unit.replace(image_reference, str(known.get("image")))
+    texts = {**desired.texts, desired.layout.service: former_unit.encode()}
+    same_texts = all(host.read(posixpath.join(directory, name)) == content for name, content in texts.items())
+    # Without any other difference, a file was removed from the configuration.
+    return ["configuration"] if same_program else ["program"] if same_texts else ["program", "configuration"]
+
+
 def identity(stat: Stat) -> Dict[str, int]:
     """Return values that change with the file, so that a binary's 40 MB aren't read again."""
     return {"size": stat.size, "mtime_ns": stat.mtime_ns, "inode": stat.inode}

@@ -62,5 +62,6 @@ def _what(result: Mapping[str, Any]) -> str:
     if not result.get("before"):
         return "install and start"
     if result.get("stale"):
-        return "change the program or configuration of"
+        # A stale daemon without differences has files that were edited by hand.
+        return "change the %s of" % " and ".join(result.get("differs") or ["program or configuration"])
     return "start" if result.get("running") is None else "restore files of"

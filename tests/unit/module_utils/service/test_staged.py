@@ -37,3 +37,19 @@ def test_an_older_generation_needs_the_operators_consent(tmp_path):
     with pytest.raises(Refused):
         activate(host, RESTART, older)
     assert activate(host, {**RESTART, "downgrade": True}, older)["restarted"]
+
+
+@pytest.mark.parametrize(
+    ("change", "parts"),
+    [
+        ({}, []),
+        ({"config": "a = 2\n"}, ["configuration"]),
+        ({"environment": {}}, ["configuration"]),
+        ({"program": "program 2"}, ["program"]),
+        ({"program": "program 2", "config": "a = 2\n"}, ["program", "configuration"]),
+    ],
+)
+def test_check_mode_names_the_parts_that_differ(tmp_path, change, parts):
+    host = FakeHost(tmp_path)
+    converge(host, options(ready=None))
+    assert converge(host, options(ready=None, **change), check_mode=True)["differs"] == parts

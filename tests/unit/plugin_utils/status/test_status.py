@@ -319,6 +319,7 @@ FORESEEN = {"changed": True, "stale": False, "running": "g1", "before": {"versio
             *([], [], []),
             ["site", "install .*horaemeta .*meta1, meta2"],
         ),
+        ({"db1": {"horaedb": {**FORESEEN, "stale": True, "differs": ["program"]}}}, [], [], [], ["site", "the program of horaedb"]),
         (
             {"db1": {"horaedb": {**FORESEEN, "stale": True}}, "db2": {"horaedb": {**FORESEEN, "running": None}}, "db3": {"meta_proxy": FORESEEN}},
             *([], ["db2", "db1"], [3, 4]),
