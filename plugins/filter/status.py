@@ -18,13 +18,15 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 
 
-def status_command(topology: Mapping[str, Any], host: str) -> str:
+def status_command(topology: Mapping[str, Any], host: str, snapshot_dir: str | None = None) -> str:
     from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
+    from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import defaults
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import host_script
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_look
 
-    return output.framed(host_look.command(Topology.from_dict(plain(topology)), host) + "\n" + host_script.runs_script())
+    folder = str(snapshot_dir or defaults("horaemeta")["horaemeta_snapshot_dir"])
+    return output.framed(host_look.command(Topology.from_dict(plain(topology)), host, folder) + "\n" + host_script.runs_script())
 
 
 def status_page(status: Mapping[str, Any]) -> str:

@@ -6,7 +6,7 @@ DOCUMENTATION:
   author: the horaedb.cluster authors (@horaedb)
   description:
     - For M(ansible.builtin.raw). M(horaedb.cluster.cluster_status) uses its result. The command changes nothing and doesn't need Python.
-  positional: host
+  positional: host, snapshot_dir
   options:
     _input:
       description: The topology as returned by M(horaedb.cluster.topology_check).
@@ -16,6 +16,9 @@ DOCUMENTATION:
       description: Inventory host on which the command will run.
       type: str
       required: true
+    snapshot_dir:
+      description: Directory with a member's snapshots of the metadata. If it isn't set, the default of C(horaemeta_snapshot_dir) is used.
+      type: str
 
 EXAMPLES: |
   - name: Read the services and disks of this host

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards
@@ -48,6 +48,8 @@ MANY_RESTARTS = 10
 # systemd resets its restart counter only at the next manual start. A process that has run for an hour has recovered.
 RECOVERED_SECONDS = 3600
 OLD_SNAPSHOT_DAYS = 7
+# A snapshot's file name has the time at which saving began, and its record the time at which it ended.
+SNAPSHOT_DURATION = timedelta(minutes=5)
 
 
 @dataclass(frozen=True)
@@ -87,7 +89,7 @@ def document(
         *_hosts(looks),
         *_drift(drift or ()),
         *open_ports,
-        *_snapshots(info.get("snapshot"), observed.leader is not None, now),
+        *_snapshots(info.get("snapshot"), observed.leader is not None, looks, now),
     ]
     return {
         "schema": SCHEMA,
@@ -222,7 +224,7 @@ def _drift(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
             yield StatusFinding(WARNING, one.host, what, "horaedb.cluster.site would fail in the same way.", "drift")
 
 
-def _snapshots(snapshot: Optional[Mapping[str, Any]], known: bool, now: datetime) -> Iterator[StatusFinding]:
+def _snapshots(snapshot: Optional[Mapping[str, Any]], known: bool, looks: Mapping[str, Optional[HostLook]], now: datetime) -> Iterator[StatusFinding]:
     remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups."
     if snapshot is None and not known:
         what = "without a leader, the time of the last metadata backup can't be read"
@@ -231,3 +233,13 @@ def _snapshots(snapshot: Optional[Mapping[str, Any]], known: bool, now: datetime
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata has never been saved", remedy, "snapshot")
     elif (days := (now - journal.time_of(snapshot["at"])).days) >= OLD_SNAPSHOT_DAYS:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata was last saved %d days ago" % days, remedy, "snapshot")
+    elif folder := _folder_without(snapshot, looks):
+        yield StatusFinding(WARNING, snapshot["host"], "the last snapshot of the metadata is no longer in %s" % folder, remedy, "snapshot")
+
+
+def _folder_without(snapshot: Mapping[str, Any], looks: Mapping[str, Optional[HostLook]]) -> str:
+    """Return the snapshot directory of the recorded member, if no member has a snapshot from that time. Empty otherwise."""
+    earliest = (journal.time_of(snapshot["at"]) - SNAPSHOT_DURATION).strftime("%Y%m%dT%H%M%SZ")
+    recorded = looks.get(snapshot["host"])
+    exists = any(name >= earliest for look in looks.values() if look for name in look.snapshots)
+    return recorded.snapshot_dir if recorded and not exists else ""

@@ -14,6 +14,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd_snapshot import NAME as SNAPSHOT_NAME
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MANIFEST
 
@@ -41,6 +42,12 @@ for path in %(paths)s; do
   echo "disk=$path ${numbers##*
 }"
 done"""
+# Prints nothing if the directory exists but can't be read.
+_SNAPSHOTS = """
+if [ ! -e %(folder)s ] && [ "$(id -u)" = 0 ] || [ -r %(folder)s ]; then
+  printf 'snapshots=%%s\\n' %(folder)s
+  for file in %(folder)s/*.snapshot; do printf 'snapshot=%%s\\n' "${file##*/}"; done
+fi"""
 MEMBER_UNITS, NODE_UNITS = ("horaemeta", "horaedb-shard-keeper"), ("horaedb", "horaedb-meta-proxy", "horaedb-https")
 UNITS = (*MEMBER_UNITS, *NODE_UNITS)
 # A path, and its line of df: file system, size, used, available, capacity, mount point.
@@ -70,10 +77,15 @@ class Disk:
 
 @dataclass(frozen=True)
 class HostLook:
-    """The state of a host. services: by unit, without missing ones. disks: by requested directory."""
+    """The state of a host. services: by unit, without missing ones. disks: by requested directory.
+
+    snapshots: the names of the metadata snapshots in snapshot_dir, which is empty if it wasn't read.
+    """
 
     services: Mapping[str, ServiceState] = field(default_factory=dict)
     disks: Mapping[str, Disk] = field(default_factory=dict)
+    snapshot_dir: str = ""
+    snapshots: Sequence[str] = ()
 
 
 def units(topology: Topology, host: str) -> list[str]:
@@ -93,9 +105,10 @@ def outermost(paths: Sequence[str]) -> list[str]:
     return [path for path in paths if not any(path.startswith(other + "/") for other in paths)]
 
 
-def command(topology: Topology, host: str) -> str:
+def command(topology: Topology, host: str, snapshot_dir: str = "") -> str:
     paths = " ".join(shlex.quote(path) for path in directories(topology, host))
-    return _SCRIPT % {"units": " ".join(units(topology, host)), "manifest": MANIFEST, "paths": paths}
+    script = _SCRIPT % {"units": " ".join(units(topology, host)), "manifest": MANIFEST, "paths": paths}
+    return script + _SNAPSHOTS % {"folder": shlex.quote(snapshot_dir)} if snapshot_dir and topology.member(host) else script
 
 
 def parse(stdout: str) -> HostLook:
@@ -105,6 +118,7 @@ def parse(stdout: str) -> HostLook:
     blocks: list[dict[str, str]] = [{}]
     disks: dict[str, Disk] = {}
     versions: dict[str, str] = {}
+    snapshot_dir, snapshots = "", []
     for line in lines:
         name, _equals, value = line.partition("=")
         if name == "manifest":
@@ -113,6 +127,10 @@ def parse(stdout: str) -> HostLook:
         elif name == "disk":
             if match := _DISK.match(value):
                 disks[match["path"]] = Disk(int(match["free"]) * 1024, int(match["total"]) * 1024)
+        elif name == "snapshots":
+            snapshot_dir = value
+        elif name == "snapshot":
+            snapshots.append(value)
         elif line:
             blocks[-1][name] = value
         else:
@@ -122,7 +140,7 @@ def parse(stdout: str) -> HostLook:
         for block in blocks
         if (unit := block.get("Id", "").removesuffix(".service")) and block.get("LoadState") != "not-found"
     }
-    return HostLook(services, disks)
+    return HostLook(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)))
 
 
 def _service(block: Mapping[str, str], uptime: Optional[int], version: Optional[str]) -> ServiceState:

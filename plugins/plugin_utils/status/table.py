@@ -70,13 +70,15 @@ def member_row(member: Mapping[str, Any]) -> Sequence[str]:
 
 
 def node_rows(document: Mapping[str, Any]) -> list[Sequence[str]]:
-    return [_node_row(node, "none" if document["view_known"] else "-") for node in document["nodes"]]
+    return [_node_row(node, document["view_known"]) for node in document["nodes"]]
 
 
-def _node_row(node: Mapping[str, Any], no_shards: str) -> Sequence[str]:
-    shards = ", ".join(map(str, node["shards"])) or no_shards
+def _node_row(node: Mapping[str, Any], view_known: bool) -> Sequence[str]:
+    shards = ", ".join(map(str, node["shards"])) or ("none" if view_known else "-")
+    # Without HoraeMeta a data node still answers, but may have closed its shards.
+    state = "running" if node["healthy"] and not view_known else _state(node)
     return (
-        *("node", node["host"], _address(node), "away" if node["downtime"] else _state(node)),
+        *("node", node["host"], _address(node), "away" if node["downtime"] else state),
         *(shards if len(shards) <= LONGEST_LIST else "%d shards" % len(node["shards"]), _version(node)),
         *(*_service(node["service"]), _free(node["disk"])),
     )

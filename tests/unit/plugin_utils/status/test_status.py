@@ -229,6 +229,33 @@ def test_an_old_snapshot_is_warned_of(world: World) -> None:
     assert finding["what"] == "HoraeMeta's metadata was last saved 7 days ago"
 
 
+@pytest.mark.parametrize(
+    ("files", "hosts"),
+    [
+        ({"meta2": ["20261218T095959Z.snapshot"]}, []),
+        ({"meta1": ["20261218T095958Z.snapshot"], "meta2": []}, []),
+        ({"meta1": []}, []),
+        ({"meta2": []}, ["meta2"]),
+        ({"meta2": ["20261217T100000Z.snapshot", "other.snapshot"]}, ["meta2"]),
+    ],
+)
+def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, hosts):
+    looks = {}
+    for host, names in files.items():
+        folder = tmp_path / ("%s's backups" % host)
+        folder.mkdir()
+        for name in names:
+            (folder / name).touch()
+        command = host_look.command(world.topology, host, str(folder))
+        looks[host] = replace(host_look.parse(subprocess.run(["sh"], input=command, capture_output=True, text=True, check=True).stdout), services={}, disks={})
+    assert [(finding["kind"], finding["host"]) for finding in status(world, looks)["findings"]] == [("snapshot", host) for host in hosts]
+
+
+def test_data_nodes_are_not_called_healthy_without_a_shard_map(world):
+    rows = table.node_rows({**status(world), "view_known": False})
+    assert [row[table.NODES.index("state")] for row in rows] == ["running"] * 3
+
+
 def test_what_the_scheduler_does_and_who_gave_shards_away(make_world: Callable[..., World]) -> None:
     """Breaks when nobody is told that no shard would be taken over, or that a data node has to be restarted."""
     world = make_world(topology_type="dynamic")
