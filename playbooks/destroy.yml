@@ -7,7 +7,7 @@
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
-    __step: {name: Confirm the removal of the cluster, groups: [horaemeta, horaedb], role: operation, tasks: confirm_removal}
+    __step: {name: Confirm the removal of the cluster, groups: [horaemeta, horaedb], role: operation, tasks: confirm_removal, only_checks: true}
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:

@@ -6,7 +6,7 @@
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
-    __step: {name: Select the hosts to move, groups: [horaemeta, horaedb], role: operation, tasks: choose_moves}
+    __step: {name: Select the hosts to move, groups: [horaemeta, horaedb], role: operation, tasks: choose_moves, only_checks: true}
 
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml

@@ -7,7 +7,7 @@
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
-    __step: {name: Check that the data node can be removed, groups: [horaedb], role: horaedb, tasks: check_removal}
+    __step: {name: Check that the data node can be removed, groups: [horaedb], role: horaedb, tasks: check_removal, only_checks: true}
 
 - ansible.builtin.import_playbook: steps/one_at_a_time.yml
   vars:

@@ -7,6 +7,10 @@
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
+    __step: {name: Choose the source for the restore, groups: [horaemeta], role: horaemeta, tasks: choose_restore_source, only_checks: true}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
     __step: {name: Stop the members and restore the metadata, groups: [horaemeta], role: horaemeta, tasks: restore}
 
 - name: Admit the hosts in the firewalls

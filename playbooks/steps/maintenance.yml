@@ -1,7 +1,7 @@
 ---
 - ansible.builtin.import_playbook: in_parallel.yml
   vars:
-    __step: {name: Select the hosts for the downtime, groups: [horaemeta, horaedb], role: operation, tasks: choose_downtimes}
+    __step: {name: Select the hosts for the downtime, groups: [horaemeta, horaedb], role: operation, tasks: choose_downtimes, only_checks: true}
 
 - ansible.builtin.import_playbook: one_at_a_time.yml
   vars:

@@ -194,8 +194,8 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
         for name, (_host, source) in names.items()
     ]
     end = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"
-    # The last message of the run repeats only the first line.
-    headline = "%s. No host has been touched. Add one of the options that the task \"Require a source for the restore\" lists." % begin
+    # The journal keeps only the first line.
+    headline = "%s. No host has been touched. Run the playbook again with one of these options." % begin
     return {"host": "", "path": "", "refusal": "\n".join([headline, "The source with the most changes comes first:", *lines, end])}
 
 

@@ -66,7 +66,8 @@ def test_wiped_members_are_restored_from_a_backup(
         wipe(machines, cluster.members)
         operator.refused("site", expect=("[data.members-empty]", "db1, db2, db3 hold data"))
         # The message lists the available snapshots. A truncated or unrelated file changes nothing.
-        operator.refused("restore", expect=("horaemeta_restore_from=meta2:/var/backups/horaemeta/", "revision"))
+        listing = operator.refused("restore", expect=("horaemeta_restore_from=meta2:/var/backups/horaemeta/", "revision"))
+        assert "horaemeta_restore_from=newest" in listing.output.rpartition("Report the state of the cluster]")[2], listing.output
         spoiled, foreign = tmp_path / "spoiled", tmp_path / "foreign"
         spoiled.write_bytes(backup.read_bytes()[:-5000])
         operator.refused("restore", expect=("checksum is wrong",), **restore_from(spoiled))

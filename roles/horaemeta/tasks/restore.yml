@@ -1,25 +1,9 @@
 ---
 # Stops all members of a cluster without a quorum and restores the same metadata on each. Use any_errors_fatal. The members aren't started here, because
 # they must start together. docs/backup.md
-- name: Find sources for the restore
-  horaedb.cluster.meta_restore:
-    state: listed
-    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
-    host: "{{ inventory_hostname }}"
-    snapshot_dir: "{{ horaemeta_snapshot_dir | normpath }}"
-    etcdctl: "{{ horaemeta_etcdctl | default('etcdctl') }}"
-  register: __horaemeta_source
-
 - name: Choose the source
-  ansible.builtin.set_fact:
-    __horaemeta_source: "{{ ansible_play_hosts_all | horaedb.cluster.metadata_source(hostvars, '__horaemeta_source', horaemeta_restore_from | default(none)) }}"
-  run_once: true
-
-- name: Require a source for the restore
-  ansible.builtin.fail:
-    msg: "{{ __horaemeta_source.refusal }}"
-  when: __horaemeta_source.refusal | length > 0
-  run_once: true
+  ansible.builtin.include_tasks: choose_restore_source.yml
+  when: __horaemeta_source is not defined
 
 - name: Restore the metadata
   when: not ansible_check_mode

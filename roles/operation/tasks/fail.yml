@@ -33,6 +33,7 @@
     - name: Report the state of the cluster
       ansible.builtin.fail:
         msg: >-
-          {{ __operation_end.msg | default(__operation_failures.message) if inventory_hostname == __operation_failures.hosts[0]
-             else 'stopped; see the message of ' ~ __operation_failures.hosts[0] }}
+          {{ 'stopped; see the message of ' ~ __operation_failures.hosts[0] if inventory_hostname != __operation_failures.hosts[0]
+             else __operation_failures.message if __step.only_checks | default(false)
+             else __operation_end.msg | default(__operation_failures.message) }}
       when: inventory_hostname in __operation_failures.hosts
