@@ -136,7 +136,7 @@ def hangs(state: MemberSeen) -> str:
 
 def sign_of_hang(state: MemberSeen) -> str:
     """Describe the symptom of the hang."""
-    how = "leads etcd and never became HoraeMeta's leader" if state.stalled else "reports itself as the leader, but answers no request for the leader"
+    how = "leads etcd and never became HoraeMeta's leader" if state.stalled else "reports itself as the leader, but its cluster API doesn't answer"
     return "hangs: it %s" % how
 
 
@@ -158,7 +158,7 @@ def unanswered(seen: Observation) -> Optional[str]:
             "%s is the leader, but has no cluster yet. It is loading them, or it was restarted and waits about 10 s until its former leadership "
             "expires" % leading.host
         )
-    return "%s is the leader, but hasn't answered a request for the leader yet" % leading.host
+    return "%s is the leader, but hasn't answered a request to its cluster API yet" % leading.host
 
 
 def node_problems(topology: Topology, seen: Observation, without: Optional[str] = None) -> List[Problem]:
@@ -233,7 +233,7 @@ def expected_problems(topology: Topology, seen: Observation, host: str, shards: 
 
 def disagreement(seen: Observation) -> str:
     """Describe which leader each member reports."""
-    leaders = ["%s names %s, its etcd %s" % (m.host, m.leader or "none", m.etcd_leader or "none") for m in seen.members if m.reachable]
+    leaders = ["%s reports %s and its etcd %s" % (m.host, m.leader or "none", m.etcd_leader or "none") for m in seen.members if m.reachable]
     return "the members don't agree on a leader: %s" % ("; ".join(leaders) or "none of them answers")
 
 
@@ -331,10 +331,10 @@ class _Shards:
 
     def _diagnosed(self, shard: int) -> Iterator[Tuple[str, str]]:
         if shard in (self.cluster.unregistered or ()):
-            yield SHARD, "unregistered by HoraeMeta's diagnosis"
+            yield SHARD, "not registered, according to HoraeMeta"
         unready = (self.cluster.unready or {}).get(shard)
         if unready is not None:
-            yield SHARD, "%s by HoraeMeta's diagnosis" % unready
+            yield SHARD, "%s, according to HoraeMeta" % unready
 
     def _holders(self, shard: int) -> List[Node]:
         states = ((node, self.seen.node(node.host)) for node in self.topology.nodes)

@@ -72,7 +72,7 @@ def mapped_shards(context: Context) -> List[int]:
 def _refusal(planned: evidence.Planned) -> str:
     lines = ["Nothing was put back:", *("  " + refusal for refusal in planned.plan.refusals)]
     if planned.proposal:
-        accept = "The files on the disks are unambiguous. Accept it with -e horaedb_repair_from_evidence=true."
+        accept = "The files on the disks allow only this assignment. To accept it, add -e horaedb_repair_from_evidence=true."
         correct = "It may be wrong, see the reasons above. Write the correct assignment into a file for -e horaedb_assignment_file."
         lines += ["Proposed: " + json.dumps(planned.proposal.to_dict()["shards"]), accept if planned.proposal.sure else correct]
     return "\n".join(lines)

@@ -70,7 +70,7 @@ def test_shards_that_cannot_be_opened(dynamic):
     dynamic.nodes["db2"].shards = {entry["id"]: entry["status"] for entry in captured("dynamic", "db shards, one that cannot be opened")}
     texts = [problem.text for problem in judge(dynamic)]
     assert "shards 0, 4 are Opening on data node db2 (%s), not Ready" % dynamic.nodes["db2"].name in texts
-    assert "shards 5, 6 are partialOpen on 172.29.0.41:8831 by HoraeMeta's diagnosis" in texts
+    assert "shards 5, 6 are partialOpen on 172.29.0.41:8831, according to HoraeMeta" in texts
 
 
 def test_the_view_names_a_dead_node(dynamic):

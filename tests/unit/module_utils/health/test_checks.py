@@ -134,11 +134,11 @@ CASES = {
     ),
     "diagnosed as unregistered": (
         lambda w: w.diagnose.update(unregisteredShards=[3]),
-        [("shard", "shard 3 is unregistered by HoraeMeta's diagnosis")],
+        [("shard", "shard 3 is not registered, according to HoraeMeta")],
     ),
     "diagnosed as unready": (
         lambda w: w.diagnose.update(unreadyShards={"3": {"nodeName": "n1", "status": "partialOpen"}}),
-        [("shard", "shard 3 is partialOpen on n1 by HoraeMeta's diagnosis")],
+        [("shard", "shard 3 is partialOpen on n1, according to HoraeMeta")],
     ),
     "forgotten": (
         lambda w: (remember(w), unmap(w, 1, 4), drop(w, "db2", 1, 4)),
