@@ -64,7 +64,10 @@ def _refuse_a_running_node(context: Context) -> None:
             "HoraeDB and run the same command again: systemctl stop horaedb" % (host, host),
         )
     if summary(context.topology, state)["nodes"][host]["healthy"]:
-        remedy = "If it has lost its disk, stop it and run the same command again: systemctl stop horaedb"
+        remedy = (
+            "If an earlier run failed in its final test, run horaedb.cluster.site. If the node has lost its disk, run `systemctl stop horaedb` there and "
+            "repeat this command"
+        )
         _refuse("serves", "%s serves its shards, so there is nothing to restore. %s" % (host, remedy))
 
 

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import moved_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import lost_disk
-from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, Daemon
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import shard_schedule
@@ -130,6 +130,16 @@ def test_directories_are_only_created_for_a_lost_disk(world, on_db1, disk_lost, 
         context.machine.files.clear()
     assert run(context, "take_data_node_out", {"disk_lost": disk_lost}) == {}
     assert context.machine.commands == commands
+
+
+def test_a_joining_member_gets_its_directories_before_etcd_is_changed(world, on_db1, monkeypatch):
+    monkeypatch.setattr(Daemon, "check_start", lambda _daemon: None)
+    context = on_db1(world)
+    members = tuple(replace(member, directories=context.node.directories) for member in world.topology.members)
+    context = replace(context, topology=replace(context.topology, members=members), host="meta3")
+    context.machine.files, context.machine.failing = ["/etc/tmpfiles.d/horaemeta.conf"], "systemd-tmpfiles"
+    assert run(context, "join_member", {})["kind"] == "disk.directories"
+    assert context.machine.requests == []
 
 
 def test_a_directory_that_cannot_be_created_stops_the_procedure(world, on_db1):
