@@ -22,14 +22,14 @@ from harness.storage import Bucket, Store, kafka
 
 # Clusters running at the same time. With eight on two cores, simulated or real, locks and heartbeats were sometimes too late.
 AT_ONCE, REAL_AT_ONCE = 5, 4
-# The environment variable with another number.
+# The environment variable that overrides this number.
 STORIES = "HORAE_STORIES"
 # The environment variable that makes a run with real daemons update the records.
 RECORD = "HORAE_RECORD"
 
 Story = Callable[["Stage"], Any]
 RECORDS = pytest.StashKey[Records]()
-# About every fiftieth election of real daemons deadlocks the new leader (docs/troubleshooting.md), and nothing resolves this here. The results of such a story
+# About every fiftieth election of real daemons deadlocks the new leader (docs/troubleshooting.md), and the tests can't resolve it. The results of such a story
 # are useless, so it is repeated, with at most this number of attempts, and listed in the summary. Simulators hang only on request.
 TELLINGS = 3
 RETOLD = pytest.StashKey[List[str]]()
@@ -84,14 +84,14 @@ def binaries(tmp_path_factory: pytest.TempPathFactory) -> Binaries:
     find_etcd()
     meta, db = os.environ.get("HORAE_META_BIN"), os.environ.get("HORAE_DB_BIN")
     if meta and db:
-        found = Binaries(meta, db, real="simulator" not in said_of_version(meta, "--version"))
+        daemons = Binaries(meta, db, real="simulator" not in said_of_version(meta, "--version"))
     elif meta or db:
         raise AssertionError("set both HORAE_META_BIN and HORAE_DB_BIN, or none of them")
     else:
-        found = build_simulator(tmp_path_factory.mktemp("bin"))
-    if os.environ.get(RECORD) and not found.real:
+        daemons = build_simulator(tmp_path_factory.mktemp("bin"))
+    if os.environ.get(RECORD) and not daemons.real:
         raise AssertionError("%s writes what real daemons do: set HORAE_META_BIN and HORAE_DB_BIN to them" % RECORD)
-    return found
+    return daemons
 
 
 @pytest.fixture(scope="session")
@@ -106,15 +106,15 @@ def store() -> Iterator[Store]:
 
 
 def tell(story: Story, root: pathlib.Path, binaries: Binaries, store: Store, retold: List[str]) -> Any:
-    for telling in range(1, TELLINGS + 1):
-        home = root / ("%s-%d" % (root.name, telling))
+    for attempt in range(1, TELLINGS + 1):
+        home = root / ("%s-%d" % (root.name, attempt))
         home.mkdir()
         stage = Stage(home, binaries, store)
         try:
             return story(stage)
         except Exception as error:
             hung = stage.hung() if binaries.real else []
-            if not hung or telling == TELLINGS:
+            if not hung or attempt == TELLINGS:
                 error.add_note(stage.said())
                 raise
             retold.append("%s, because %s hung after an election (%s)" % (story.__name__, ", ".join(hung), error))
@@ -127,40 +127,40 @@ def tell(story: Story, root: pathlib.Path, binaries: Binaries, store: Store, ret
 
 
 class Stories:
-    """Runs each story once, and again if one of its tests is repeated: by then nearly all others have ended, and the machine is less busy."""
+    """Runs each story once, and again if one of its tests is repeated: by then nearly all other stories have ended, and the machine is less busy."""
 
     def __init__(self, begin: Callable[[Story], Future[Any]]) -> None:
         self._begin = begin
         self._tellings: Dict[Story, List[Future[Any]]] = {}
 
     def told(self, story: Story, telling: int = 1) -> Future[Any]:
-        begun = self._tellings.setdefault(story, [])
-        while len(begun) < telling:
-            begun.append(self._begin(story))
-        return begun[telling - 1]
+        runs = self._tellings.setdefault(story, [])
+        while len(runs) < telling:
+            runs.append(self._begin(story))
+        return runs[telling - 1]
 
 
 @pytest.fixture(scope="session")
 def stories(request: pytest.FixtureRequest, binaries: Binaries, store: Store, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stories]:
-    wanted: Dict[Story, None] = {}
+    needed_stories: Dict[Story, None] = {}
     for item in request.session.items:
         for marker in item.iter_markers("story"):
-            wanted[marker.args[0]] = None
+            needed_stories[marker.args[0]] = None
     at_once = int(os.environ.get(STORIES, REAL_AT_ONCE if binaries.real else AT_ONCE))
     with ThreadPoolExecutor(at_once) as pool:
 
         def begin(story: Story) -> Future[Any]:
             return pool.submit(tell, story, tmp_path_factory.mktemp(story.__name__), binaries, store, request.config.stash[RETOLD])
 
-        all_of_them = Stories(begin)
-        for story in sorted(wanted, key=lambda story: -getattr(story, "seconds", 0)):
-            all_of_them.told(story)
-        yield all_of_them
+        runner = Stories(begin)
+        for story in sorted(needed_stories, key=lambda story: -getattr(story, "seconds", 0)):
+            runner.told(story)
+        yield runner
     if os.environ.get(RECORD):
-        told = {story.__name__: all_of_them.told(story) for story in wanted}
-        whole = {name: one.result() for name, one in told.items() if one.exception() is None}
-        for name, seen in whole.items():
-            request.config.stash[RECORDS].write(name, seen, versions(binaries), datetime.date.today().isoformat())
+        runs = {story.__name__: runner.told(story) for story in needed_stories}
+        successful = {name: run.result() for name, run in runs.items() if run.exception() is None}
+        for name, results in successful.items():
+            request.config.stash[RECORDS].write(name, results, versions(binaries), datetime.date.today().isoformat())
 
 
 @pytest.fixture
@@ -168,13 +168,13 @@ def told(request: pytest.FixtureRequest, stories: Stories, binaries: Binaries) -
     """The results of the story in the test's marker. If the story failed, each of its tests fails."""
     story = story_of(request.node)
     # Set by pytest-rerunfailures, which may not be installed.
-    telling = stories.told(story, getattr(request.node, "execution_count", 1))
-    failure = telling.exception()
+    run = stories.told(story, getattr(request.node, "execution_count", 1))
+    failure = run.exception()
     if failure is not None:
-        where = [frame for frame in traceback.extract_tb(failure.__traceback__) if "/contract/" in frame.filename]
-        said = "\n".join(getattr(failure, "__notes__", ()))
-        pytest.fail("%s broke off: %s\n%s\n%s" % (story.__name__, failure, said, "".join(traceback.format_list(where))), pytrace=False)
-    return Told(telling.result(), binaries.real)
+        frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if "/contract/" in frame.filename]
+        notes = "\n".join(getattr(failure, "__notes__", ()))
+        pytest.fail("%s broke off: %s\n%s\n%s" % (story.__name__, failure, notes, "".join(traceback.format_list(frames))), pytrace=False)
+    return Told(run.result(), binaries.real)
 
 
 def story_of(item: pytest.Item) -> Story:
@@ -187,22 +187,22 @@ def story_of(item: pytest.Item) -> Story:
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> Iterator[Any]:
     """After a successful test, compare its results with the record. With real daemons, differences are only listed."""
     result = yield
-    told = pyfuncitem.funcargs.get("told")
-    if isinstance(told, Told) and not list(pyfuncitem.iter_markers("unrecorded")):
-        found = pyfuncitem.config.stash[RECORDS].hold(pyfuncitem.name, story_of(pyfuncitem).__name__, told)
-        if found and not told.real:
-            pytest.fail("not as recorded from the real daemons:\n" + "\n".join(found), pytrace=False)
+    results = pyfuncitem.funcargs.get("told")
+    if isinstance(results, Told) and not list(pyfuncitem.iter_markers("unrecorded")):
+        differences = pyfuncitem.config.stash[RECORDS].hold(pyfuncitem.name, story_of(pyfuncitem).__name__, results)
+        if differences and not results.real:
+            pytest.fail("not as recorded from the real daemons:\n" + "\n".join(differences), pytrace=False)
     return result
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    for one in config.stash[RETOLD]:
-        terminalreporter.write_line("told again: " + one)
+    for line in config.stash[RETOLD]:
+        terminalreporter.write_line("told again: " + line)
     tally = config.stash[RECORDS].tally
     if not tally.cases:
         return
-    for one in tally.differing:
-        terminalreporter.write_line("not as recorded: " + one)
+    for line in tally.differing:
+        terminalreporter.write_line("not as recorded: " + line)
     for case in tally.without:
         terminalreporter.write_line("without a record: " + case)
     if os.environ.get(RECORD):

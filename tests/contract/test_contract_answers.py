@@ -20,12 +20,12 @@ CHAIN = (
 
 
 @told_by(statements)
-def test_a_table_that_exists_is_refused_by_its_own_node(told: Any) -> None:
+def test_creating_an_existing_table_fails_on_the_node_that_serves_it(told: Any) -> None:
     assert told["exists, by its own node"] == "Internal err:Rpc error, code:500, message:Failed to execute plan, err:" + CHAIN
 
 
 @told_by(statements)
-def test_a_table_that_exists_is_refused_through_another_node(told: Any) -> None:
+def test_creating_an_existing_table_fails_through_another_node(told: Any) -> None:
     start = (
         "Internal err:Rpc error, code:500, err:Query failed, err:Failed to execute plan. Caused by: "
         + CHAIN
@@ -36,7 +36,7 @@ def test_a_table_that_exists_is_refused_through_another_node(told: Any) -> None:
 
 
 @told_by(statements)
-def test_rows_older_than_a_week_are_acknowledged_and_never_seen(told: Any) -> None:
+def test_rows_older_than_a_week_are_acknowledged_but_not_returned(told: Any) -> None:
     assert told["acknowledged"] == [{"affected_rows": 1}] * 4
     assert told["rows of the last week only"] == [True]
 
@@ -47,18 +47,18 @@ def test_without_a_time_to_live_all_rows_are_kept(told: Any) -> None:
 
 
 @told_by(loopback)
-def test_nothing_is_forwarded_to_a_loopback_address(told: Any) -> None:
+def test_queries_are_not_forwarded_to_a_loopback_address(told: Any) -> None:
     assert told["mine"] == 200
     assert told["others"].endswith('err:Execution error: Table is not found, "table:TABLE".')
 
 
 @told_by(statements)
-def test_a_flush_makes_two_objects(told: Any) -> None:
+def test_a_flush_writes_an_sst_and_its_metadata(told: Any) -> None:
     assert told["objects"] == ["1.sst", "1.sst.metadata"]
 
 
 @told_by(statements)
-def test_a_flush_that_failed_once_fails_until_the_node_is_restarted(told: Any) -> None:
+def test_a_failed_flush_keeps_failing_until_the_node_restarts(told: Any) -> None:
     assert told["flush without a store"] and told["flushes with the store again"] == [True, True]
     assert told["words of a later flush"]
     assert not told["flush after a restart"]
@@ -67,7 +67,7 @@ def test_a_flush_that_failed_once_fails_until_the_node_is_restarted(told: Any) -
 
 @pytest.mark.unrecorded("its lines are those of one build")
 @told_by(statements)
-def test_an_error_of_horaemeta_goes_on_with_a_stack_trace(told: Any) -> None:
+def test_a_horaemeta_error_message_includes_a_stack_trace(told: Any) -> None:
     lines = told["error with a trace"]
     assert lines[0] == "get cluster: (#404)cluster not found, cause:cluster name:nope"
     assert "net/http.(*conn).serve" in lines and "runtime.goexit" in lines
@@ -77,32 +77,33 @@ def test_an_error_of_horaemeta_goes_on_with_a_stack_trace(told: Any) -> None:
 @told_by(refused_starts)
 def test_rocksdb_is_not_bundled(told: Any) -> None:
     """The panic is written to the log."""
-    ended = told["RocksDB"]
-    assert ended.code == 1 and ended.err == ""
+    outcome = told["RocksDB"]
+    assert outcome.code == 1 and outcome.err == ""
     assert re.search(
         r"ERRO \[src/components/panic_ext/src/lib\.rs:\d+\] thread 'main' panicked 'RocksDB WAL not bundled!' at \"src/horaedb/src/setup\.rs:\d+\"",
-        ended.out,
+        outcome.out,
     )
 
 
 @told_by(refused_starts)
-def test_rocksdb_with_another_key_is_no_configuration(told: Any) -> None:
-    """The logger hasn't started yet."""
-    ended = told["RocksDB and a directory"]
-    assert ended.code == 101 and ended.out == ""
+def test_a_rocksdb_wal_with_a_data_dir_is_a_parse_error(told: Any) -> None:
+    """The error goes to stderr, because the logger hasn't started yet."""
+    outcome = told["RocksDB and a directory"]
+    assert outcome.code == 101 and outcome.out == ""
     assert re.search(
-        r"thread 'main'.* panicked at src/horaedb/bin/horaedb-server\.rs:\d+:\d+:\nFailed to parse config\.: ParseToml \{ path: ", ended.err
+        r"thread 'main'.* panicked at src/horaedb/bin/horaedb-server\.rs:\d+:\d+:\nFailed to parse config\.: ParseToml \{ path: ",
+        outcome.err,
     )
-    assert "invalid type: map, expected unit struct RocksDBStorageConfig" in ended.err
+    assert "invalid type: map, expected unit struct RocksDBStorageConfig" in outcome.err
 
 
 @told_by(refused_starts)
-def test_an_unknown_cluster_is_a_schema_that_can_not_be_created(told: Any) -> None:
+def test_an_unknown_cluster_is_reported_as_a_schema_creation_failure(told: Any) -> None:
     """The message doesn't mention that the cluster wasn't found."""
-    ended = told["unknown cluster"]
+    outcome = told["unknown cluster"]
     words = 'Fail to create default schema: CreateSchemaWithCause { catalog: "horaedb", schema: "public", source: BadResponse { code: 404, msg: "grpc alloc schema id"'
-    assert ended.code == 1 and words in ended.out
-    assert "cluster not found" not in ended.out + ended.err
+    assert outcome.code == 1 and words in outcome.out
+    assert "cluster not found" not in outcome.out + outcome.err
 
 
 @told_by(refused_starts)
@@ -112,14 +113,14 @@ def test_a_panic_ends_in_a_backtrace(told: Any) -> None:
 
 
 @told_by(refused_starts)
-def test_secrets_are_printed_in_rust_s_form(told: Any) -> None:
+def test_secrets_are_printed_in_rust_debug_format(told: Any) -> None:
     out = told["secret"].out
     assert out.count('key_secret: "%s"' % SECRET) == 2
     assert "key_secret = " not in out
 
 
 @told_by(statements)
-def test_the_configuration_is_printed_as_rust_shows_it(told: Any) -> None:
+def test_the_configuration_is_printed_in_rust_debug_format(told: Any) -> None:
     log = told["log of a node"]
     assert re.search(
         r'^HoraeDB server tries starting with config:Config \{ node: NodeInfo \{ addr: "[\d.]+", zone: "", .*\}$', log, re.MULTILINE
@@ -132,7 +133,7 @@ def test_the_configuration_is_printed_as_rust_shows_it(told: Any) -> None:
 
 
 @told_by(statements)
-def test_a_heartbeat_stands_in_both_logs(told: Any) -> None:
+def test_both_the_data_node_and_the_member_log_heartbeats(told: Any) -> None:
     assert (
         len(re.findall(r"INFO \[src/meta_client/src/meta_impl\.rs:\d+\] Meta client finish sending heartbeat", told["log of a node"])) >= 2
     )
@@ -143,40 +144,40 @@ def test_a_heartbeat_stands_in_both_logs(told: Any) -> None:
 
 
 @told_by(statements)
-def test_a_member_s_configuration_is_one_line_of_its_log(told: Any) -> None:
-    found = re.search(
+def test_a_member_logs_its_configuration_on_one_line(told: Any) -> None:
+    match = re.search(
         r"^\S+\tinfo\thoraemeta-server/main\.go:\d+\tserver start with config\t(\{.*\})$", told["log of a member"], re.MULTILINE
     )
-    assert found and r"\nnode-name = 'm1'\n" in found.group(1) and r"\n[flow-limiter]\n" in found.group(1)
+    assert match and r"\nnode-name = 'm1'\n" in match.group(1) and r"\n[flow-limiter]\n" in match.group(1)
 
 
 @told_by(locks_run_out)
-def test_a_lock_is_renewed_at_three_quarters_first(told: Any) -> None:
+def test_a_shard_lock_is_first_renewed_after_three_quarters_of_its_ttl(told: Any) -> None:
     assert told["first renewal"] == [True, True]
 
 
 @told_by(locks_run_out)
-def test_a_lock_that_can_not_be_kept_closes_its_shard_in_time(told: Any) -> None:
+def test_a_node_gives_up_an_unrenewable_shard_lock_before_it_expires(told: Any) -> None:
     """A node that can't release a lock panics, but no row is lost."""
     assert told["given up"] == told["given up in time"] == told["tables closed"] == [True, True]
     assert told["written"] and told["rows"] == 3
     panics = [line for log in told["logs"] for line in log.splitlines() if "Close shard failed" in line]
     assert all(
         re.search(
-            r"thread '[\w-]+' panicked 'Close shard failed, and we have to panic to ensure the data integrity, shard_id:\d+, err:", one
+            r"thread '[\w-]+' panicked 'Close shard failed, and we have to panic to ensure the data integrity, shard_id:\d+, err:", panic
         )
-        for one in panics
+        for panic in panics
     )
 
 
 @told_by(statements)
-def test_tables_of_shards_come_with_those_of_shard_0(told: Any) -> None:
+def test_get_shard_tables_always_includes_shard_0(told: Any) -> None:
     assert told["tables of shards 3 and 5"] == ["0", "3", "5"]
     assert told["tables of no shard"] == [str(shard) for shard in range(8)]
 
 
 @told_by(recovering)
-def test_a_shard_that_hangs_in_opening_is_worded_in_two_ways(told: Any) -> None:
+def test_the_error_for_a_recovering_table_depends_on_the_queried_node(told: Any) -> None:
     status = "Table is not ready, err:Invalid table status, status:Recovering"
     find = "Failed to find table, table_name:TABLE"
     assert told[
@@ -187,7 +188,7 @@ def test_a_shard_that_hangs_in_opening_is_worded_in_two_ways(told: Any) -> None:
 
 @pytest.mark.unrecorded("the real one dies of it by chance")
 @told_by(single_member)
-def test_a_heartbeat_that_comes_too_early_kills_a_member(told: Any) -> None:
+def test_a_heartbeat_during_startup_can_crash_a_member(told: Any) -> None:
     """Real members crash sometimes, the simulator always if requested."""
     if told["died"]:
         assert "panic: runtime error: invalid memory address or nil pointer dereference\n[signal SIGSEGV" in told["words of its death"]
@@ -196,32 +197,32 @@ def test_a_heartbeat_that_comes_too_early_kills_a_member(told: Any) -> None:
 
 
 @told_by(single_member)
-def test_a_directory_that_is_half_there_is_a_panic_that_does_not_name_it(told: Any) -> None:
+def test_a_partial_data_directory_causes_a_panic_without_the_database_path(told: Any) -> None:
     assert told["half there, exit code"] == 2 and told["half there, panic"]
     assert not told["half there, names the database"]
 
 
 @told_by(single_member)
-def test_a_member_that_starts_takes_connections_before_it_answers(told: Any) -> None:
+def test_a_starting_member_accepts_connections_before_it_answers(told: Any) -> None:
     """A single member also needs some seconds for its election."""
     assert 0.5 < told["connected before the first answer"] < 20
 
 
 @told_by(single_member)
-def test_a_killed_only_member_is_a_leader_without_clusters_until_its_old_lease_ends(told: Any) -> None:
+def test_a_killed_single_member_lists_no_clusters_until_its_old_lease_expires(told: Any) -> None:
     """A data node that is started in this time panics because of the unknown cluster."""
     assert told["leads with no cluster"] is True
     assert 2 < told["knows its clusters after"] < 25
 
 
 @told_by(elections)
-def test_a_new_leader_makes_its_callers_wait_until_it_knows_its_clusters(told: Any) -> None:
-    """Only an old leader returns an empty list, and a new one for a moment."""
+def test_a_new_leader_delays_requests_until_it_has_loaded_its_clusters(told: Any) -> None:
+    """Only an old leader returns an empty list; a new leader does so for a moment at most."""
     assert told["first answers with an empty list"] <= 2 and told["last answer"] == 1
 
 
 @told_by(refused_starts)
-def test_the_version_of_a_member_has_four_lines(told: Any) -> None:
+def test_the_version_output_of_both_daemons_has_the_expected_fields(told: Any) -> None:
     meta, db = told["versions"]
     assert meta.out == "" and [line.split(":")[0] for line in meta.err.splitlines()] == [
         "HoraeMeta Server",
@@ -229,28 +230,28 @@ def test_the_version_of_a_member_has_four_lines(told: Any) -> None:
         "Git branch",
         "Build date",
     ]
-    named = ["HoraeDB Server ", "Version", "Git commit", "Git branch", "Opt level", "Rustc version", "Target", "Build date"]
-    assert [line.split(":")[0] for line in db.out.splitlines()] == named
+    fields = ["HoraeDB Server ", "Version", "Git commit", "Git branch", "Opt level", "Rustc version", "Target", "Build date"]
+    assert [line.split(":")[0] for line in db.out.splitlines()] == fields
 
 
 @told_by(statements)
-def test_the_leader_s_key_holds_a_member(told: Any) -> None:
-    """A protobuf message: name, ID, endpoint."""
+def test_the_leader_key_identifies_the_member_and_has_a_lease(told: Any) -> None:
+    """The value is a protobuf message with name, ID and endpoint."""
     assert told["leader key"] == ["\n\x02m1"] and told["leader key names its endpoint"] and told["leader key has a lease"] == [True]
 
 
 @told_by(statements)
-def test_shard_locks_hold_a_message_with_the_node_s_name(told: Any) -> None:
+def test_shard_locks_contain_the_node_name(told: Any) -> None:
     assert told["shard locks"]
 
 
 @told_by(statements)
-def test_nobody_lists_the_nodes_of_a_cluster(told: Any) -> None:
+def test_listing_the_nodes_of_a_cluster_returns_404(told: Any) -> None:
     assert told["nodes of a cluster"] == 404
 
 
 @told_by(elections)
-def test_a_dead_leader_is_followed_as_soon_as_its_key_is_gone(told: Any) -> None:
+def test_a_dead_leader_is_replaced_as_soon_as_its_key_is_deleted(told: Any) -> None:
     assert told["the key names the dead one"]
     assert told["a leader after its key was taken away"] < 5
 
@@ -261,7 +262,7 @@ def asked_for(told: Any) -> None:
 
 
 @told_by(hung)
-def test_a_hung_leader_looks_healthy_and_answers_nothing(told: Any) -> None:
+def test_a_hung_leader_looks_healthy_but_blocks_cluster_requests(told: Any) -> None:
     asked_for(told)
     assert told["names itself"] and told["healthy"] == [True] * 3
     assert told["answers"] == [False] * 3 and told["stacks"] == [True] * 3
@@ -269,26 +270,26 @@ def test_a_hung_leader_looks_healthy_and_answers_nothing(told: Any) -> None:
 
 
 @told_by(hung)
-def test_the_lease_of_a_hung_leader_runs_out_and_nothing_follows(told: Any) -> None:
+def test_a_hung_leader_is_not_replaced_when_its_lease_expires(told: Any) -> None:
     asked_for(told)
     assert told["key gone after"] < 15 and told["still nobody answers"]
 
 
 @told_by(hung)
-def test_a_hung_leader_can_be_moved_away_from_and_goes_on_naming_itself(told: Any) -> None:
+def test_a_hung_leader_hands_over_leadership_but_still_reports_itself_as_leader(told: Any) -> None:
     asked_for(told)
     assert told["moved away"] == {"status": "success", "data": "ok"} and told["others answer after"] < 5
     assert told["goes on naming itself"]
 
 
 @told_by(hung)
-def test_a_hung_member_ends_by_sigkill_only(told: Any) -> None:
+def test_a_hung_member_survives_sigterm_and_needs_sigkill(told: Any) -> None:
     asked_for(told)
     assert told["alive after SIGTERM"] and told["well after a new start"]
 
 
 @told_by(hung)
-def test_a_leader_that_hangs_at_its_end_leaves_none_behind_it(told: Any) -> None:
+def test_a_leader_that_hangs_while_stepping_down_leaves_no_leader(told: Any) -> None:
     asked_for(told)
     assert told["nobody leads"]
     assert told["led again after"] < 5 and told["the other goes on naming itself"]

@@ -1,4 +1,4 @@
-"""Disasters."""
+"""Recovery from lost metadata and lost disks."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ def whole_again(told: Any) -> None:
 
 
 @told_by(members_wiped)
-def test_a_snapshot_brings_all_metadata_back_under_running_data_nodes(told: Any) -> None:
+def test_a_snapshot_restores_all_metadata_while_data_nodes_run(told: Any) -> None:
     whole_again(told)
 
 
 @told_by(members_wiped)
-def test_a_shard_that_changed_since_the_snapshot_takes_no_table_before_its_node_restarts(told: Any) -> None:
-    """Breaks when the simulator accepts a table that the real daemon refuses: a restore that doesn't restart the data nodes would then seem complete."""
+def test_a_shard_changed_since_the_snapshot_rejects_new_tables(told: Any) -> None:
+    """If the simulator accepted the table, a restore that doesn't restart the data nodes would seem complete."""
     assert told["a new table"]
 
 
 @told_by(quorum_gone_for_good)
-def test_one_database_file_brings_all_metadata_back(told: Any) -> None:
+def test_one_database_file_restores_all_metadata(told: Any) -> None:
     whole_again(told)
 
 
@@ -40,12 +40,12 @@ def test_shards_of_an_emptied_disk_hang_in_opening(told: Any) -> None:
 
 
 @told_by(empty_disk)
-def test_dropping_their_metadata_gives_the_shards_back_empty(told: Any) -> None:
+def test_lost_tables_can_be_recreated_empty_after_dropping_their_metadata(told: Any) -> None:
     assert told["rows in the new tables"] == 0
     assert told["written anew"]
 
 
 @told_by(new_members_over_old_data)
-def test_an_empty_meta_over_old_data_counts_from_zero(told: Any) -> None:
+def test_an_empty_horaemeta_over_old_data_restarts_table_ids_at_zero(told: Any) -> None:
     assert told["old tables readable"] == 0
     assert told["first table id"] == 0

@@ -16,7 +16,7 @@ def test_the_first_start_and_a_quick_restart_take_seconds(told: Any) -> None:
 
 
 @told_by(failover)
-def test_a_dead_node_is_out_until_its_locks_run_out(told: Any) -> None:
+def test_failover_waits_until_the_locks_of_a_dead_node_expire(told: Any) -> None:
     """Measured on real daemons: 16.6 to 24.5 s.
     The shards are forgotten after 10 to 15 s, the locks expire after a quarter to the whole of their 30 s, then the next tick follows.
     """
@@ -25,14 +25,14 @@ def test_a_dead_node_is_out_until_its_locks_run_out(told: Any) -> None:
 
 
 @told_by(failover)
-def test_revoking_its_locks_shortens_that(told: Any) -> None:
+def test_revoking_the_locks_of_a_stopped_node_speeds_up_failover(told: Any) -> None:
     """Measured on real daemons: 13.6 s."""
     assert 7 < told["failover with revoked locks"] < 25
     assert told["read"] == told["written"]
 
 
 @told_by(failover)
-def test_a_node_that_returns_gets_its_share_again(told: Any) -> None:
+def test_a_returning_node_gets_its_shards_back(told: Any) -> None:
     assert told["rebalanced after the return"] < 45
 
 
@@ -44,36 +44,36 @@ def test_a_node_that_hung_stays_unroutable(told: Any) -> None:
 
 
 @told_by(map_lost)
-def test_a_leader_move_brings_the_map_back(told: Any) -> None:
+def test_a_leader_move_restores_the_shard_map(told: Any) -> None:
     """Measured on real daemons: about 2 s."""
     assert told["repaired by a leader move"] < 10
     assert told["read"] == told["written"]
 
 
 @told_by(map_lost)
-def test_a_transfer_is_reverted_at_the_next_tick(told: Any) -> None:
+def test_the_scheduler_reverts_a_shard_transfer(told: Any) -> None:
     assert told["transferred"] < 12 and told["reverted"] < 20
 
 
 @told_by(frozen)
-def test_freezing_a_young_leader_kills_it(told: Any) -> None:
+def test_freezing_the_scheduler_crashes_a_new_leader(told: Any) -> None:
     assert told["panic's exit code"] == 2
     assert "unexpected case" in told["panic"]
 
 
 @told_by(frozen)
-def test_nothing_fails_over_while_frozen(told: Any) -> None:
+def test_a_frozen_scheduler_prevents_failover(told: Any) -> None:
     assert told["served while frozen"] is False
     assert told["failover after the thaw"] < 25
 
 
 @told_by(frozen)
-def test_a_leader_change_loses_the_flag(told: Any) -> None:
+def test_a_leader_change_unfreezes_the_scheduler(told: Any) -> None:
     assert told["frozen after a leader change"] is False
 
 
 @told_by(growth)
-def test_a_count_too_high_waits_for_the_last_node(told: Any) -> None:
+def test_no_shards_are_assigned_until_the_node_count_is_reached(told: Any) -> None:
     """Measured on real daemons: 7 s."""
     assert told["three of four"] == [0, 0, 0]
     assert told["filled after the fourth"] < 20
@@ -87,7 +87,7 @@ def test_a_new_node_gets_shards_within_seconds(told: Any) -> None:
 
 
 @told_by(growth)
-def test_an_affinity_for_a_shard_that_does_not_exist_takes_a_node_out(told: Any) -> None:
+def test_an_affinity_for_a_nonexistent_shard_leaves_a_node_without_shards(told: Any) -> None:
     """The rule applies to the first node of the hash ring."""
     assert sorted(told["with an affinity"]) == [0, 2, 3, 3]
     assert told["without it"] == [2, 2, 2, 2]

@@ -20,7 +20,7 @@ from harness.likeness import differences
         (None, None),
     ],
 )
-def test_alike(expected: Any, actual: Any) -> None:
+def test_insignificant_differences_from_a_capture_are_ignored(expected: Any, actual: Any) -> None:
     assert differences(expected, actual) == []
 
 
@@ -43,5 +43,5 @@ def test_alike(expected: Any, actual: Any) -> None:
         ({"raft_term": 7}, {"raft_term": "7"}),
     ],
 )
-def test_unlike(expected: Any, actual: Any) -> None:
+def test_significant_differences_from_a_capture_are_reported(expected: Any, actual: Any) -> None:
     assert differences(expected, actual)

@@ -15,64 +15,64 @@ def test_members_started_together_are_ready_in_seconds(told: Any) -> None:
 
 
 @told_by(leaders)
-def test_a_moved_leader_costs_few_queries(told: Any) -> None:
-    """With real daemons and five queries per second, one failed. This test sends ten per second."""
+def test_few_queries_fail_during_a_leader_move(told: Any) -> None:
+    """With real daemons and five queries per second, one query failed. This test sends ten per second."""
     assert told["failed while the leader moved"] <= 15
 
 
 @told_by(leaders)
-def test_a_follower_that_is_not_in_use_can_go_without_a_failed_query(told: Any) -> None:
+def test_no_query_fails_when_an_unused_follower_is_restarted(told: Any) -> None:
     assert told["failed without a follower"] == 0 < told["asked without a follower"]
     assert told["follower's exit code"] == 0
 
 
 @told_by(leaders)
-def test_a_stopped_leader_is_followed_after_an_election(told: Any) -> None:
+def test_a_stopped_leader_is_replaced_after_an_election(told: Any) -> None:
     """Measured on real daemons: 4-6 s."""
     assert 2 < told["new leader after a stop"] < 14
 
 
 @told_by(leaders)
-def test_a_killed_leader_is_followed_only_when_its_lease_ends(told: Any) -> None:
+def test_a_killed_leader_is_replaced_only_when_its_lease_expires(told: Any) -> None:
     """Measured on real daemons: 16 s."""
     assert 8 < told["new leader after SIGKILL"] < 30
     assert not told["etcd survives its daemon"]
 
 
 @told_by(leaders)
-def test_no_leader_change_moves_a_shard(told: Any) -> None:
+def test_leader_changes_do_not_move_shards(told: Any) -> None:
     assert told["same map"] and told["read"] == told["written"]
 
 
 @told_by(quorum)
-def test_only_etcd_tells_that_quorum_is_lost(told: Any) -> None:
+def test_only_the_etcd_health_check_reports_a_lost_quorum(told: Any) -> None:
     assert told["etcd health"]["health"] == "false"
     assert told["meta health"] == {"status": "success"}
 
 
 @told_by(quorum)
-def test_all_members_away_for_long_lose_nothing(told: Any) -> None:
+def test_a_long_outage_of_all_members_loses_no_shards_or_rows(told: Any) -> None:
     """Sometimes a data node panics because it can't release a lock. It is restarted and opens its shards again."""
     assert told["same map"] and told["read"] == told["written"]
     assert told["ended for another reason"] == []
 
 
 @told_by(late_renewals)
-def test_a_member_s_restart_makes_the_renewal_of_shard_locks_late(told: Any) -> None:
-    """Normally renewals follow after a third of the 30 s. After a failed one, the next attempt is made when a quarter is left."""
+def test_restarting_members_delays_the_renewal_of_shard_locks(told: Any) -> None:
+    """Normally a lock is renewed after a third of its 30 s. After a failed renewal, the next attempt is made when a quarter is left."""
     assert told["renewed in time while all is well"]
     assert told["late after"] < 35
 
 
 @told_by(late_renewals)
-def test_a_data_node_restarted_before_a_late_renewal_panics_and_loses_nothing(told: Any) -> None:
+def test_a_node_restarted_before_a_late_renewal_panics_but_keeps_its_rows(told: Any) -> None:
     """The node reacquires a lock that is about to expire, gives it up, and tries to close a shard that isn't open yet."""
     assert "shard not found when closing shard" in told["log"] and told["restarts"] > 0
     assert told["read"] == told["written"]
 
 
 @told_by(alone)
-def test_a_member_without_the_others_gives_up_with_exit_code_0(told: Any) -> None:
+def test_a_member_started_alone_gives_up_with_exit_code_0(told: Any) -> None:
     assert told["exit code"] == 0
     assert 3.5 < told["after"] < 25
     assert "quorum" in told["log"] or "timeout" in told["log"]

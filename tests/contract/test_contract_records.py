@@ -45,8 +45,8 @@ VERSIONS = {"horaemeta": "2.1.0", "horaedb": "2.1.0"}
         ),
     ],
 )
-def test_what_is_written(key: str, seen: Any, written: Any) -> None:
-    """Breaks when a record contains an address, an ID or a stack trace, or lacks a word or a count."""
+def test_results_are_normalized_for_the_record(key: str, seen: Any, written: Any) -> None:
+    """A record must keep words and counts, and omit addresses, IDs and stack traces."""
     assert normal(seen, key) == written == json.loads(json.dumps(written))
 
 
@@ -75,53 +75,52 @@ UNLIKE = [
 
 
 @pytest.mark.parametrize(("key", "recorded", "seen"), ALIKE)
-def test_alike(key: str, recorded: Any, seen: Any) -> None:
-    """Breaks when results that depend on timing or chance must match exactly."""
+def test_differences_caused_by_timing_or_chance_are_ignored(key: str, recorded: Any, seen: Any) -> None:
     assert unlike(normal(recorded, key), normal(seen, key), key) == []
 
 
 @pytest.mark.parametrize(("key", "recorded", "seen"), UNLIKE)
-def test_unlike(key: str, recorded: Any, seen: Any) -> None:
-    """Breaks when a difference between simulators and real daemons isn't detected."""
+def test_significant_differences_from_a_record_are_reported(key: str, recorded: Any, seen: Any) -> None:
+    """These comparisons detect differences between the simulators and the real daemons."""
     assert unlike(normal(recorded, key), normal(seen, key), key)
 
 
-def test_a_record_that_is_taken_again_changes_only_where_the_daemons_do() -> None:
+def test_recording_again_replaces_only_values_that_differ_significantly() -> None:
     assert merged({"seconds": 4.1}, {"seconds": 5.0}) == {"seconds": 4.1}
     assert merged({"seconds": 4.1}, {"seconds": 25.0}) == {"seconds": 25.0}
 
 
-def test_a_case_is_held_against_its_record(tmp_path: pathlib.Path) -> None:
-    """Breaks when a difference is accepted, or when results that no test reads are compared."""
-    seen = {"rows": 5, "map": True, "unasked": "x"}
+def test_a_case_is_compared_with_its_record(tmp_path: pathlib.Path) -> None:
+    """Only the results that a test reads are compared."""
+    results = {"rows": 5, "map": True, "unasked": "x"}
     records = Records(tmp_path)
-    assert records.hold("first", "restarts", _asked(seen, "rows", "map")) == []
+    assert records.hold("first", "restarts", _asked(results, "rows", "map")) == []
     assert records.tally.line() == "contract: 1 cases, 0 held against records, 1 without a record"
-    records.write("restarts", seen, VERSIONS, "2026-11-27")
-    again = Records(tmp_path)
-    assert again.hold("same", "restarts", _asked(seen, "rows")) == []
-    assert again.hold("other", "restarts", _asked(dict(seen, rows=4), "rows")) == ["rows: recorded 5, seen 4"]
-    assert again.hold("new", "restarts", _asked(seen, "unasked")) == []
-    assert again.tally.line() == "contract: 3 cases, 2 held against records of 2.1.0 of 2026-11-27, 1 without a record"
-    assert again.tally.without == ["new"] and again.tally.differing == ["other: rows: recorded 5, seen 4"]
+    records.write("restarts", results, VERSIONS, "2026-11-27")
+    reloaded = Records(tmp_path)
+    assert reloaded.hold("same", "restarts", _asked(results, "rows")) == []
+    assert reloaded.hold("other", "restarts", _asked(dict(results, rows=4), "rows")) == ["rows: recorded 5, seen 4"]
+    assert reloaded.hold("new", "restarts", _asked(results, "unasked")) == []
+    assert reloaded.tally.line() == "contract: 3 cases, 2 held against records of 2.1.0 of 2026-11-27, 1 without a record"
+    assert reloaded.tally.without == ["new"] and reloaded.tally.differing == ["other: rows: recorded 5, seen 4"]
 
 
-def test_part_of_a_story_taken_again_keeps_the_rest(tmp_path: pathlib.Path) -> None:
-    """Breaks when a run of a single test deletes the records of other tests."""
-    for rows, asked, date in ((5, "rows", "2026-11-26"), (6, "map", "2026-11-27")):
+def test_recording_part_of_a_story_keeps_its_other_results(tmp_path: pathlib.Path) -> None:
+    """A run of a single test must not delete the records of other tests."""
+    for rows, key, date in ((5, "rows", "2026-11-26"), (6, "map", "2026-11-27")):
         records = Records(tmp_path)
-        seen = {"rows": rows, "map": True}
-        records.hold("case", "restarts", _asked(seen, asked))
-        records.write("restarts", seen, VERSIONS, date)
+        results = {"rows": rows, "map": True}
+        records.hold("case", "restarts", _asked(results, key))
+        records.write("restarts", results, VERSIONS, date)
     record = json.loads((tmp_path / "restarts.json").read_text())
     assert record == {"date": "2026-11-27", **VERSIONS, "seen": {"rows": 6, "map": True}}
 
 
 def _asked(seen: Any, *keys: str) -> Told:
-    told = Told(seen)
+    results = Told(seen)
     for key in keys:
-        told[key]
-    return told
+        results[key]
+    return results
 
 
 @pytest.mark.parametrize(
@@ -133,18 +132,17 @@ def _asked(seen: Any, *keys: str) -> Told:
         (False, [["m2"]], 1),
     ],
 )
-def test_a_story_is_told_again_only_where_a_real_leader_hung(
+def test_a_failed_story_is_repeated_only_if_a_real_leader_hung(
     real: bool, hung: List[List[str]], tellings: int, store: Store, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Breaks when a story that failed for another reason is repeated."""
-    seen, told = iter(hung), []
-    retold: List[str] = []
-    monkeypatch.setattr(Stage, "hung", lambda _: next(seen))
+    hung_per_attempt, stages = iter(hung), []
+    repeats: List[str] = []
+    monkeypatch.setattr(Stage, "hung", lambda _: next(hung_per_attempt))
 
     def story(stage: Stage) -> None:
-        told.append(stage)
+        stages.append(stage)
         raise AssertionError("no leader")
 
     with pytest.raises(AssertionError, match="no leader"):
-        tell(story, tmp_path, Binaries("meta", "db", real=real), store, retold)
-    assert (len(told), len(retold)) == (tellings, tellings - 1)
+        tell(story, tmp_path, Binaries("meta", "db", real=real), store, repeats)
+    assert (len(stages), len(repeats)) == (tellings, tellings - 1)

@@ -14,7 +14,7 @@ from stories.telling import told_by
     "case", ["missing file", "malformed", "unknown root table", "bad duration", "bad enum", "no type", "RocksDB with a key"]
 )
 @told_by(data_nodes)
-def test_a_bad_configuration_is_101(told: Any, case: str) -> None:
+def test_a_data_node_with_a_bad_configuration_exits_with_101(told: Any, case: str) -> None:
     assert told[case].code == 101, told[case]
     assert "Failed to parse config." in told[case].err or case == "missing file"
 
@@ -40,49 +40,49 @@ def test_a_parse_error_prints_the_whole_file(told: Any) -> None:
     ],
 )
 @told_by(data_nodes)
-def test_a_start_that_can_not_go_on_panics(told: Any, case: str, words: str) -> None:
+def test_a_fatal_startup_error_exits_with_1(told: Any, case: str, words: str) -> None:
     assert told[case].code == 1, told[case]
     assert words in told[case].out + told[case].err
     assert told[case].seconds < 10
 
 
 @told_by(data_nodes)
-def test_an_unknown_flag_is_2(told: Any) -> None:
+def test_an_unknown_flag_exits_with_2(told: Any) -> None:
     assert told["unknown flag"].code == 2
 
 
 @told_by(data_nodes)
-def test_a_typo_below_the_root_is_ignored(told: Any) -> None:
+def test_unknown_keys_in_nested_tables_are_ignored(told: Any) -> None:
     assert told["typo below the root"]
 
 
 @told_by(data_nodes)
 def test_the_whole_configuration_is_printed_twice(told: Any) -> None:
-    """In the format of Rust's Debug, once on one line and once on several, including secrets."""
+    """The node prints it in Rust's Debug format, once on one line and once on several lines, including secrets."""
     assert told["log of a good start"].count("config:Config {") == 2
     assert "[cluster_deployment.etcd_client.tls]" in told["effective config"]
 
 
 @told_by(data_nodes)
-def test_sigterm_ends_a_node_at_once(told: Any) -> None:
+def test_sigterm_stops_a_node_immediately(told: Any) -> None:
     code, seconds = told["SIGTERM"]
     assert code in (0, 1) and seconds < 2
 
 
 @pytest.mark.parametrize("case", ["missing file", "malformed"])
 @told_by(members)
-def test_a_member_without_a_good_file_is_2(told: Any, case: str) -> None:
+def test_a_member_with_a_missing_or_malformed_configuration_exits_with_2(told: Any, case: str) -> None:
     assert told[case].code == 2, told[case]
 
 
 @told_by(members)
-def test_an_unknown_topology_type_is_0(told: Any) -> None:
+def test_an_unknown_topology_type_exits_with_0(told: Any) -> None:
     assert told["topology type"].code == 0
     assert "statik" in told["topology type"].out + told["topology type"].err
 
 
 @told_by(members)
-def test_the_environment_wins_over_the_file_and_unknown_keys_pass(told: Any) -> None:
+def test_the_environment_overrides_the_file_and_unknown_keys_are_ignored(told: Any) -> None:
     assert told["name"] == "m1"
 
 
@@ -93,8 +93,8 @@ def test_a_member_logs_its_whole_configuration(told: Any) -> None:
 
 @pytest.mark.unrecorded("real ones aren't simulators")
 @told_by(members)
-def test_the_simulator_announces_itself(told: Any, binaries: Binaries) -> None:
-    """Real daemons don't have this page."""
+def test_the_simulator_identifies_itself(told: Any, binaries: Binaries) -> None:
+    """Real daemons don't have the page /debug/simulator."""
     if binaries.real:
         assert told["announcement"].status == 404
     else:

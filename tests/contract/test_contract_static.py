@@ -23,7 +23,7 @@ def test_the_first_start_takes_seconds(told: Any) -> None:
 
 
 @told_by(restarts)
-def test_a_restarted_node_is_back_after_the_next_tick(told: Any) -> None:
+def test_a_restarted_node_serves_again_after_the_next_scheduler_tick(told: Any) -> None:
     """Measured on real daemons: 4 s, 4 s, 5 s. No lock has to expire, so only the scheduler's next tick counts."""
     assert told["back after a restart"] < 10
     assert told["same map"]
@@ -38,12 +38,12 @@ def test_acknowledged_rows_survive_sigterm_and_sigkill(told: Any) -> None:
 
 
 @told_by(restarts)
-def test_diagnose_is_alarmed_for_a_moment_after_a_restart(told: Any) -> None:
+def test_diagnose_reports_unregistered_shards_right_after_a_restart(told: Any) -> None:
     assert told["diagnose right after a restart"]["unregisteredShards"]
 
 
 @told_by(away_too_long)
-def test_ten_seconds_of_absence_are_forgotten_for_good(told: Any) -> None:
+def test_a_node_down_for_over_ten_seconds_loses_its_shards_permanently(told: Any) -> None:
     """The last heartbeat is up to 2 s old at the stop, and the inspector runs every 5 s."""
     assert 7.5 < told["forgotten after"] < 18
     assert told["still forgotten"] and told["holds nothing"] and told["other shards"]
@@ -51,19 +51,19 @@ def test_ten_seconds_of_absence_are_forgotten_for_good(told: Any) -> None:
 
 
 @told_by(away_too_long)
-def test_transfer_leader_says_success_whatever_happens(told: Any) -> None:
+def test_transfer_leader_reports_success_for_a_nonexistent_node(told: Any) -> None:
     assert told["transfer to nobody"] == {"status": "success", "data": "success"}
 
 
 @told_by(away_too_long)
-def test_the_repair_puts_shards_back_with_their_data(told: Any) -> None:
+def test_the_repair_restores_shards_with_their_data(told: Any) -> None:
     assert told["repaired in"] < 40
     assert told["same map"] and told["topology type"] == "static"
     assert told["read"] == told["written"]
 
 
 @told_by(map_lost_while_all_serve)
-def test_a_stopped_follower_empties_the_map_when_it_is_the_only_meta_addr(told: Any) -> None:
+def test_stopping_the_only_meta_addr_member_empties_the_shard_map(told: Any) -> None:
     assert 7.5 < told["forgotten after"] < 18
     assert told["view"] == {}
     assert told["nodes"] == [{"Ready"}] * 3
@@ -71,35 +71,35 @@ def test_a_stopped_follower_empties_the_map_when_it_is_the_only_meta_addr(told: 
 
 
 @told_by(map_lost_while_all_serve)
-def test_diagnose_sees_nothing_when_every_table_is_lost(told: Any) -> None:
+def test_diagnose_reports_no_problem_when_the_shard_map_is_empty(told: Any) -> None:
     assert told["diagnose"] == {"unregisteredShards": [], "unreadyShards": {}}
 
 
 @told_by(map_lost_while_all_serve)
-def test_in_static_topology_a_leader_move_brings_nothing_back(told: Any) -> None:
+def test_a_leader_move_does_not_restore_a_static_shard_map(told: Any) -> None:
     assert told["view after a leader move"] == {}
 
 
 @told_by(planned_downtime)
-def test_a_leader_moved_in_time_forgets_nobody(told: Any) -> None:
+def test_a_timely_leader_move_keeps_the_shards_of_a_dead_node(told: Any) -> None:
     assert told["map after 38 s"]
     assert told["back after the start"] < 15
     assert told["same map"] and told["read"] == told["written"]
 
 
 @told_by(planned_downtime)
-def test_a_process_that_was_stopped_for_longer_than_its_locks_live_reopens_its_shards(told: Any) -> None:
+def test_a_node_paused_longer_than_the_lock_ttl_reopens_its_shards(told: Any) -> None:
     assert told["back after SIGCONT"] < 30
     assert told["same process"]
 
 
 @told_by(node_counts)
-def test_a_count_too_low_leaves_the_last_node_empty(told: Any) -> None:
+def test_too_low_a_node_count_leaves_the_last_node_empty(told: Any) -> None:
     assert told["too low"] == (4, 4, 0)
 
 
 @told_by(node_counts)
-def test_a_count_too_high_assigns_nothing(told: Any) -> None:
+def test_too_high_a_node_count_leaves_all_shards_unassigned(told: Any) -> None:
     assert told["too high"] == (0, 0, 0)
     assert told["nodes say"] == {}
     assert told["create, too high"].status == 400
@@ -107,14 +107,14 @@ def test_a_count_too_high_assigns_nothing(told: Any) -> None:
 
 
 @told_by(upstream_defaults)
-def test_without_fast_reacquire_the_locks_have_to_run_out(told: Any) -> None:
+def test_without_fast_reacquire_a_restart_waits_for_the_locks_to_expire(told: Any) -> None:
     """Measured on real daemons: 23 s and 29 s."""
     assert 17 < told["back after"] < 45
     assert "fail to acquire shard lock" in told["log"]
 
 
 @told_by(restarted_again_and_again)
-def test_a_lock_taken_back_too_late_is_a_panic(told: Any) -> None:
+def test_reacquiring_a_nearly_expired_lock_causes_a_panic(told: Any) -> None:
     """Less than a quarter of the 30 s TTL was left."""
     assert PANIC in told["log"]
     assert 8 < told["panicked after"] < 60

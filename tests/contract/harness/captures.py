@@ -35,14 +35,14 @@ class Capture:
 
     def unlike(self, reply: Reply) -> List[str]:
         """Return the differences between the reply and the captured one."""
-        found = [] if reply.status == self.status else ["status: expected %d, got %d" % (self.status, reply.status)]
+        problems = [] if reply.status == self.status else ["status: expected %d, got %d" % (self.status, reply.status)]
         if self.content_type and reply.content_type != self.content_type:
-            found.append("content type: expected %s, got %s" % (self.content_type, reply.content_type))
+            problems.append("content type: expected %s, got %s" % (self.content_type, reply.content_type))
         if self.request["path"] == "/metrics":
-            return found + _unlike_exposition(reply.text)
+            return problems + _unlike_exposition(reply.text)
         if self.request["path"] == "/debug/config":
-            return found + differences(_types(tomllib.loads(self.body)), _types(tomllib.loads(reply.text)), "config")
-        return found + differences(self.body, reply.body, "body")
+            return problems + differences(_types(tomllib.loads(self.body)), _types(tomllib.loads(reply.text)), "config")
+        return problems + differences(self.body, reply.body, "body")
 
 
 def _types(tree: Any) -> Any:
@@ -53,8 +53,8 @@ def _unlike_exposition(text: str) -> List[str]:
     lines = [line for line in text.splitlines() if line]
     described = {line.split()[2] for line in lines if line.startswith("# TYPE")}
     samples = [line for line in lines if not line.startswith("#")]
-    found = ["not a sample of a described metric: %s" % s for s in samples if not any(s.startswith(name) for name in described)]
-    return found if samples else ["no samples"]
+    problems = ["not a sample of a described metric: %s" % s for s in samples if not any(s.startswith(name) for name in described)]
+    return problems if samples else ["no samples"]
 
 
 def load(source: str) -> List[Capture]:

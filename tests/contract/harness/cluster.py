@@ -141,9 +141,9 @@ class Cluster:
         }
         config = home / "horaemeta.toml"
         config.write_text("".join("%s = %s\n" % (key, json.dumps(value)) for key, value in values.items()))
-        surroundings = {"HORAE_SIM_ETCD": find_etcd(), **(environment or {})}
+        variables = {"HORAE_SIM_ETCD": find_etcd(), **(environment or {})}
         command = self.hosts[index].command(self._binaries.meta, "--config", str(config))
-        return Daemon("m%d" % (index + 1), command, home / "log", surroundings, supervised)
+        return Daemon("m%d" % (index + 1), command, home / "log", variables, supervised)
 
     def add_node(self) -> int:
         index = len(self.nodes)
@@ -243,13 +243,13 @@ class Cluster:
 
     def leader(self) -> Optional[str]:
         """Return the leader's name if all running members agree."""
-        seen = set()
+        endpoints = set()
         for index, member in enumerate(self.members):
             if member.running():
-                seen.add(self.named_by(index))
-        if len(seen) != 1:
+                endpoints.add(self.named_by(index))
+        if len(endpoints) != 1:
             return None
-        endpoint = seen.pop()
+        endpoint = endpoints.pop()
         return next((m.name for i, m in enumerate(self.members) if self.etcd(i) == endpoint and m.running()), None)
 
     def named_by(self, index: int) -> Optional[str]:
@@ -261,7 +261,7 @@ class Cluster:
         return str(reply.body["data"]) if reply.status == 200 else None
 
     def hung(self) -> List[str]:
-        """Return members that an election has deadlocked: they report themselves as leader, but twice don't answer a request for the leader."""
+        """Return members that an election has deadlocked: they report themselves as leader, but two cluster list requests time out."""
         running = [(index, member.name) for index, member in enumerate(self.members) if member.running()]
         return [
             name

@@ -59,12 +59,12 @@ def _objects(expected: Any, actual: Any, path: str, key: str) -> List[str]:
             return ["%s: expected %r, got %r" % (path, expected, actual)]
         sample = next(iter(expected.values()), None)
         return [d for name, value in actual.items() for d in differences(sample, value, "%s.%s" % (path, name))]
-    found = ["%s: %s is missing" % (path, name) for name in expected if name not in actual]
-    found += ["%s: %s is not in the capture" % (path, name) for name in actual if name not in expected]
+    problems = ["%s: %s is missing" % (path, name) for name in expected if name not in actual]
+    problems += ["%s: %s is not in the capture" % (path, name) for name in actual if name not in expected]
     for name in expected:
         if name in actual:
-            found += differences(expected[name], actual[name], "%s.%s" % (path, name))
-    return found
+            problems += differences(expected[name], actual[name], "%s.%s" % (path, name))
+    return problems
 
 
 def _lists(expected: List[Any], actual: List[Any], path: str) -> List[str]:
@@ -73,8 +73,8 @@ def _lists(expected: List[Any], actual: List[Any], path: str) -> List[str]:
         return [] if not expected and not actual else ["%s: expected %d elements, got %d" % (path, len(expected), len(actual))]
     if path.rsplit(".", 1)[-1] in FREE_TEXT_LISTS:
         return [] if all(isinstance(item, str) for item in actual) else ["%s: expected names, got %r" % (path, actual)]
-    found: List[str] = []
+    problems: List[str] = []
     for index, item in enumerate(actual):
         tries = [differences(sample, item, "%s[%d]" % (path, index)) for sample in expected]
-        found += min(tries, key=len)
-    return found
+        problems += min(tries, key=len)
+    return problems

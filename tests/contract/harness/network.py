@@ -33,9 +33,9 @@ def _system(name: str, *arguments: int) -> None:
 
 
 def _run(*command: str) -> None:
-    done = subprocess.run(command, capture_output=True, text=True, timeout=20, check=False)
-    if done.returncode != 0:
-        raise NoNetwork("the contract tests make a network of their own, and `%s` failed: %s" % (" ".join(command), done.stderr.strip()))
+    result = subprocess.run(command, capture_output=True, text=True, timeout=20, check=False)
+    if result.returncode != 0:
+        raise NoNetwork("the contract tests make a network of their own, and `%s` failed: %s" % (" ".join(command), result.stderr.strip()))
 
 
 def _here() -> int:

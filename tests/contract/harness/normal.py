@@ -31,7 +31,7 @@ TELLING = (
 # Results that depend on timing, or on which daemon was affected.
 CHANCE = {
     *("failed while the leader moved", "asked without a follower", "restarts", "first answers with an empty list", "logs"),
-    # A data node exits with 1 in some of a hundred stops.
+    # A data node exits with 1 in a few percent of stops.
     *("exit code of SIGTERM", "SIGTERM"),
     "without a broker for",
 }
@@ -114,9 +114,9 @@ def unlike(recorded: Any, seen: Any, what: str) -> List[str]:
     if kinds[0] == "dict" and _answered(recorded) and _answered(seen):
         return differences(recorded, seen, what)
     if kinds[0] == "dict" and set(recorded) == set(seen):
-        return [found for name in recorded for found in unlike(recorded[name], seen[name], "%s, %s" % (what, name))]
+        return [difference for name in recorded for difference in unlike(recorded[name], seen[name], "%s, %s" % (what, name))]
     if kinds[0] == "list" and len(recorded) == len(seen):
-        return [found for number, pair in enumerate(zip(recorded, seen)) for found in unlike(*pair, "%s[%d]" % (what, number))]
+        return [difference for number, pair in enumerate(zip(recorded, seen)) for difference in unlike(*pair, "%s[%d]" % (what, number))]
     return [] if recorded == seen else ["%s: recorded %s, seen %s" % (what, _short(recorded), _short(seen))]
 
 

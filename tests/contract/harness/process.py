@@ -18,11 +18,11 @@ def wait_for(what: str, check: Callable[[], Optional[T]], timeout: float, interv
     """Return the first true value of `check`. After the timeout, fail with `what` and the last value."""
     deadline = time.monotonic() + timeout
     while True:
-        found = check()
-        if found:
-            return found
+        value = check()
+        if value:
+            return value
         if time.monotonic() > deadline:
-            raise AssertionError("%s: not within %.1f s, last seen: %r" % (what, timeout, found))
+            raise AssertionError("%s: not within %.1f s, last seen: %r" % (what, timeout, value))
         time.sleep(interval)
 
 
@@ -105,5 +105,5 @@ class Daemon:
 
     def last_words(self) -> str:
         """Return the end of the log of a process that isn't running."""
-        said = [line for line in self.log().splitlines() if line.strip() and "<unknown>" not in line]
-        return "%s is away, and said last: %s" % (self.name, " | ".join(said[-3:]))
+        lines = [line for line in self.log().splitlines() if line.strip() and "<unknown>" not in line]
+        return "%s is away, and said last: %s" % (self.name, " | ".join(lines[-3:]))

@@ -95,12 +95,12 @@ class MetaProxy(socketserver.ThreadingTCPServer):
 
     def _check(self) -> None:
         while not self._done.wait(CHECK):
-            well = (
+            healthy = (
                 [] if self.away else [member for member, urls in self._checks.items() if all(status_of(u, timeout=1) == 200 for u in urls)]
             )
-            self.backend = next(iter(well), None)
+            self.backend = next(iter(healthy), None)
             for connection, target in list(self._living.items()):
-                if target not in well:
+                if target not in healthy:
                     connection.cut()
 
     def handle_error(self, request: Any, client_address: Any) -> None:

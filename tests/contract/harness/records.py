@@ -63,15 +63,19 @@ class Records:
             return []
         self.tally.held += 1
         self.tally.stamps.add("%s of %s" % (record["horaedb"], record["date"]))
-        found = [one for key in sorted(told.asked) for one in unlike(record["seen"][key], normal(dict.__getitem__(told, key), key), key)]
-        self.tally.differing += ["%s: %s" % (case, one) for one in found]
-        return found
+        differences = [
+            difference
+            for key in sorted(told.asked)
+            for difference in unlike(record["seen"][key], normal(dict.__getitem__(told, key), key), key)
+        ]
+        self.tally.differing += ["%s: %s" % (case, difference) for difference in differences]
+        return differences
 
     def write(self, story: str, seen: Dict[str, Any], versions: Dict[str, str], date: str) -> None:
         """Save the results that tests have read, in this run or an earlier one."""
         old = self._load(story)["seen"]
-        wanted = [key for key in seen if key in self._asked.get(story, ()) or key in old]
-        kept = {key: normal(seen[key], key) for key in wanted}
+        keys = [key for key in seen if key in self._asked.get(story, ()) or key in old]
+        kept = {key: normal(seen[key], key) for key in keys}
         kept = {key: merged(old[key], value) if key in old else value for key, value in kept.items()}
         if kept:
             self._folder.mkdir(exist_ok=True)
@@ -92,10 +96,10 @@ def versions(binaries: Binaries) -> Dict[str, str]:
 
 def said_of_version(binary: str, flag: str) -> str:
     """Return the version output. HoraeMeta prints it to stderr."""
-    done = subprocess.run([binary, flag], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=20, check=True)
-    return done.stdout
+    result = subprocess.run([binary, flag], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=20, check=True)
+    return result.stdout
 
 
 def _version(binary: str, flag: str) -> str:
-    found = re.search(r"\d+\.\d+\.\d+\S*", said_of_version(binary, flag))
-    return found.group() if found else NOT_SAID
+    match = re.search(r"\d+\.\d+\.\d+\S*", said_of_version(binary, flag))
+    return match.group() if match else NOT_SAID

@@ -95,7 +95,7 @@ def set_frozen(cluster: Cluster, frozen: bool) -> None:
 
 
 def quiet(cluster: Cluster) -> bool:
-    """Return True if the cluster is healthy, this leader has heard every node, and no procedure is running."""
+    """Return True if the cluster is healthy, the leader has received a heartbeat from every node, and no procedure is running."""
     try:
         diagnosis = diagnose(cluster)
         running = cluster.meta("GET", "/api/v1/clusters/%s/procedure" % NAME).body["data"]
@@ -135,8 +135,8 @@ def revoke_locks(cluster: Cluster, node: int) -> None:
 
 def least_lock(cluster: Cluster) -> int:
     """Return the remaining seconds of the shard lock that expires first, or 0 if there is none."""
-    found = stored(cluster, "/horaedb/%s/shards/" % NAME, prefix=True)
-    leases = [ask("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in found]
+    locks = stored(cluster, "/horaedb/%s/shards/" % NAME, prefix=True)
+    leases = [ask("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in locks]
     return min((int(lease.get("TTL", 0)) for lease in leases), default=0)
 
 

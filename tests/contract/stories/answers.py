@@ -75,7 +75,7 @@ def owner_of(cluster: Cluster, table: str) -> int:
 @takes(45)
 def statements(stage: Any) -> Seen:
     """Two data nodes and one member: tables, rows, flushes, the keys in etcd and the logs."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(members=1, nodes=2, node_count=2, proxy=False).start()
     made(cluster, create("kept", options=FOR_EVER))
     made(cluster, create("week"))
@@ -84,32 +84,32 @@ def statements(stage: Any) -> Seen:
     own = owner_of(cluster, "kept")
     other = 1 - own
     again = create("kept", options=FOR_EVER)
-    seen["exists, by its own node"] = message(cluster.sql(own, again))
-    seen["exists, through another"] = message(cluster.sql(other, again))
-    seen["exists, without IF NOT EXISTS"] = cluster.sql(other, create("kept", False)).status
+    results["exists, by its own node"] = message(cluster.sql(own, again))
+    results["exists, through another"] = message(cluster.sql(other, again))
+    results["exists, without IF NOT EXISTS"] = cluster.sql(other, create("kept", False)).status
     old, new = now() - 8 * DAY, now()
-    seen["acknowledged"] = [cluster.sql(0, insert(table, at)).body for table in ("kept", "week") for at in (old, new)]
-    seen["rows of the last week only"] = [row["t"] == new for row in cluster.sql(0, "SELECT * FROM week").body["rows"]]
-    seen["all rows"] = sorted(row["t"] - new for row in cluster.sql(0, "SELECT * FROM kept").body["rows"]) == [old - new, 0]
+    results["acknowledged"] = [cluster.sql(0, insert(table, at)).body for table in ("kept", "week") for at in (old, new)]
+    results["rows of the last week only"] = [row["t"] == new for row in cluster.sql(0, "SELECT * FROM week").body["rows"]]
+    results["all rows"] = sorted(row["t"] - new for row in cluster.sql(0, "SELECT * FROM kept").body["rows"]) == [old - new, 0]
     flush(cluster, own)
-    seen["objects"] = objects_of(cluster, own)
-    seen.update(flushes_without_a_store(cluster, own))
+    results["objects"] = objects_of(cluster, own)
+    results.update(flushes_without_a_store(cluster, own))
     tables = {"clusterName": NAME, "shardIDs": [3, 5]}
-    seen["tables of shards 3 and 5"] = sorted(cluster.meta("POST", "/api/v1/getShardTables", tables).body["data"])
-    seen["tables of no shard"] = sorted(cluster.meta("POST", "/api/v1/getShardTables", {"clusterName": NAME}).body["data"])
-    seen["error with a trace"] = cluster.meta("POST", "/api/v1/getNodeShards", {"ClusterName": "nope"}).body["msg"].split("\n")
+    results["tables of shards 3 and 5"] = sorted(cluster.meta("POST", "/api/v1/getShardTables", tables).body["data"])
+    results["tables of no shard"] = sorted(cluster.meta("POST", "/api/v1/getShardTables", {"clusterName": NAME}).body["data"])
+    results["error with a trace"] = cluster.meta("POST", "/api/v1/getNodeShards", {"ClusterName": "nope"}).body["msg"].split("\n")
     leader = stored(cluster, LEADER_KEY)
-    seen["leader key"] = [base64.b64decode(kv["value"]).decode(errors="replace").split("\x1a")[0][:4] for kv in leader]
-    seen["leader key names its endpoint"] = all(cluster.etcd(0).encode() in base64.b64decode(kv["value"]) for kv in leader)
-    seen["leader key has a lease"] = [bool(int(kv.get("lease", 0))) for kv in leader]
+    results["leader key"] = [base64.b64decode(kv["value"]).decode(errors="replace").split("\x1a")[0][:4] for kv in leader]
+    results["leader key names its endpoint"] = all(cluster.etcd(0).encode() in base64.b64decode(kv["value"]) for kv in leader)
+    results["leader key has a lease"] = [bool(int(kv.get("lease", 0))) for kv in leader]
     locks = stored(cluster, "/horaedb/%s/shards/" % NAME, prefix=True)
     names = {cluster.node_name(i).encode() for i in range(2)}
     # A message with one field: its number and type, its length, the name.
-    seen["shard locks"] = {base64.b64decode(kv["value"]) for kv in locks} == {b"\n" + bytes([len(name)]) + name for name in names}
-    seen["nodes of a cluster"] = cluster.meta("GET", "/api/v1/clusters/%s/nodes" % NAME).status
-    seen["log of a node"] = cluster.nodes[0].log()
-    seen["log of a member"] = cluster.members[0].log()
-    return seen
+    results["shard locks"] = {base64.b64decode(kv["value"]) for kv in locks} == {b"\n" + bytes([len(name)]) + name for name in names}
+    results["nodes of a cluster"] = cluster.meta("GET", "/api/v1/clusters/%s/nodes" % NAME).status
+    results["log of a node"] = cluster.nodes[0].log()
+    results["log of a member"] = cluster.members[0].log()
+    return results
 
 
 def flush(cluster: Cluster, node: int) -> Dict[str, List[str]]:
@@ -125,22 +125,22 @@ def objects_of(cluster: Cluster, node: int) -> List[str]:
 
 def flushes_without_a_store(cluster: Cluster, node: int) -> Seen:
     """Replace the store's directory with a file for a moment."""
-    seen: Seen = {}
+    results: Seen = {}
     store = cluster.data(node) / "store"
     cluster.sql(node, insert("kept", now()))
     store.rename(store.with_name("away"))
     store.write_text("not a directory")
-    seen["flush without a store"] = "kept" in flush(cluster, node)["failed"]
+    results["flush without a store"] = "kept" in flush(cluster, node)["failed"]
     store.unlink()
     store.with_name("away").rename(store)
-    seen["flushes with the store again"] = ["kept" in flush(cluster, node)["failed"] for _ in range(2)]
-    seen["words of a later flush"] = "Background flush failed, cannot write more data, retry_count:0" in cluster.nodes[node].log()
+    results["flushes with the store again"] = ["kept" in flush(cluster, node)["failed"] for _ in range(2)]
+    results["words of a later flush"] = "Background flush failed, cannot write more data, retry_count:0" in cluster.nodes[node].log()
     cluster.nodes[node].stop()
     cluster.nodes[node].start()
     cluster.wait_ready()
-    seen["flush after a restart"] = "kept" in flush(cluster, node)["failed"]
-    seen["rows after a restart"] = len(cluster.sql(node, "SELECT * FROM kept").body["rows"])
-    return seen
+    results["flush after a restart"] = "kept" in flush(cluster, node)["failed"]
+    results["rows after a restart"] = len(cluster.sql(node, "SELECT * FROM kept").body["rows"])
+    return results
 
 
 @takes(25)
@@ -158,12 +158,12 @@ def refused_starts(stage: Any) -> Seen:
         "bucket": "b",
         "prefix": "p",
     }
-    known = {"cluster_name": "nope"}
+    unknown_cluster = {"cluster_name": "nope"}
     return {
         "RocksDB": desk.db(desk.good(analytic__wal={"type": "RocksDB"}).replace('data_dir = "%s"\n' % cluster.data(0), "", 1)),
         "RocksDB and a directory": desk.db(desk.good(analytic__wal={"type": "RocksDB"})),
-        "unknown cluster": desk.db(desk.good(cluster_deployment__meta_client=known)),
-        "secret": desk.db(desk.good(cluster_deployment__meta_client=known, analytic__storage__object_store=s3)),
+        "unknown cluster": desk.db(desk.good(cluster_deployment__meta_client=unknown_cluster)),
+        "secret": desk.db(desk.good(cluster_deployment__meta_client=unknown_cluster, analytic__storage__object_store=s3)),
         "versions": [run([stage.binaries.meta, "--version"]), run([stage.binaries.db, "-V"])],
     }
 
@@ -183,10 +183,10 @@ def loopback(stage: Any) -> Seen:
 
     def sql(node: int, query: str) -> Reply:
         url = "http://%s:%d/sql" % (addresses[node], urlsplit(cluster.db(node)).port or 0)
-        asked = subprocess.run(
+        result = subprocess.run(
             cluster.hosts[0].command(sys.executable, "-c", ASK, url, query), capture_output=True, text=True, timeout=30, check=True
         )
-        status, _, text = asked.stdout.partition("\n")
+        status, _, text = result.stdout.partition("\n")
         return Reply(int(status), "", text)
 
     def both_have_tables() -> bool:
@@ -238,20 +238,20 @@ def gave_up(cluster: Cluster, node: int) -> bool:
 
 def given_up_in_time(log: str) -> bool:
     """Return True if every lock was given up before its lease ended, according to the times in the log."""
-    kept: Dict[str, float] = {}
-    given: List[bool] = []
+    expiry: Dict[str, float] = {}
+    in_time: List[bool] = []
     for line in log.splitlines():
-        found = re.match(
+        match = re.match(
             r"(\S+ [\d:.]+) .*(Next keepalive|The lease is about to expire).*shard_id:(\d+)(?:.*duration_until_expired:([\d.]+)s)?", line
         )
-        if not found:
+        if not match:
             continue
-        at = datetime.strptime(found.group(1), "%Y-%m-%d %H:%M:%S.%f").timestamp()
-        if found.group(4):
-            kept[found.group(3)] = at + float(found.group(4))
-        elif found.group(3) in kept:
-            given.append(at < kept[found.group(3)])
-    return bool(given) and all(given)
+        at = datetime.strptime(match.group(1), "%Y-%m-%d %H:%M:%S.%f").timestamp()
+        if match.group(4):
+            expiry[match.group(3)] = at + float(match.group(4))
+        elif match.group(3) in expiry:
+            in_time.append(at < expiry[match.group(3)])
+    return bool(in_time) and all(in_time)
 
 
 @takes(75)
@@ -283,20 +283,20 @@ def locks_run_out(stage: Any) -> Seen:
 @takes(65)
 def single_member(stage: Any) -> Seen:
     """Starts of a single member: the first connections, a leader without clusters, a crash by an early request, and a partial data directory."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(members=1, nodes=1, node_count=1, proxy=False).start()
     # On a busy machine, its heartbeats could crash several starts in a row that are meant to succeed.
     cluster.nodes[0].stop()
     cluster.members[0].stop()
     cluster.members[0].start()
-    seen["connected before the first answer"] = connected_before_an_answer(cluster)
+    results["connected before the first answer"] = connected_before_an_answer(cluster)
     # A healthy member may not lead yet, and one that never led leaves no lease.
     wait_for("a leader that knows its clusters", cluster.clusters, 40)
     cluster.members[0].kill()
     cluster.members[0].start()
     wait_for("its name as the leader", cluster.leader, 30, 0.05)
-    seen["leads with no cluster"] = cluster.meta("GET", "/api/v1/clusters").body["data"] == []
-    seen["knows its clusters after"] = seconds_until("its clusters", cluster.clusters, 40)
+    results["leads with no cluster"] = cluster.meta("GET", "/api/v1/clusters").body["data"] == []
+    results["knows its clusters after"] = seconds_until("its clusters", cluster.clusters, 40)
     # Force the simulator to do what real members do sometimes.
     cluster.members[0].stop()
     cluster.members[0] = cluster.member(0, environment={"HORAE_SIM_SEGFAULT": "1"})
@@ -307,8 +307,8 @@ def single_member(stage: Any) -> Seen:
         wait_for("a member that died of it, or came up", lambda: cluster.members[0].restarts or cluster.healthy(0), 40)
     finally:
         knocking.set()
-    seen["died"] = bool(cluster.members[0].restarts)
-    seen["words of its death"] = cluster.members[0].log()
+    results["died"] = bool(cluster.members[0].restarts)
+    results["words of its death"] = cluster.members[0].log()
     cluster.members[0].stop()
     data = cluster.meta_data(0)
     shutil.rmtree(data)
@@ -318,12 +318,12 @@ def single_member(stage: Any) -> Seen:
     before = len(cluster.members[0].log())
     cluster.members[0] = cluster.member(0)
     cluster.members[0].start()
-    seen["half there, exit code"] = cluster.members[0].exit_code(30)
+    results["half there, exit code"] = cluster.members[0].exit_code(30)
     cluster.members[0].stop()
-    said = cluster.members[0].log()[before:]
-    seen["half there, panic"] = "panic: failed to open database" in said and "goroutine " in said
-    seen["half there, names the database"] = str(database) in said
-    return seen
+    log = cluster.members[0].log()[before:]
+    results["half there, panic"] = "panic: failed to open database" in log and "goroutine " in log
+    results["half there, names the database"] = str(database) in log
+    return results
 
 
 def connected_before_an_answer(cluster: Cluster) -> float:

@@ -60,11 +60,11 @@ def aftermath(cluster: Cluster, tables: List[str], seen: Seen) -> Seen:
 @takes(75)
 def members_wiped(stage: Any) -> Seen:
     """HoraeMeta loses all its data while the data nodes keep running. A snapshot restores it."""
-    seen: Seen = {}
+    results: Seen = {}
     # The locks must outlast the story. A shard that loses its lock is opened again, with the restored version.
     cluster = stage.cluster(lock_ttl=600).start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 2)
+    results["written"] = write(cluster, tables, 2)
     settle(cluster)
     before, snapshot = cluster.view(), stage.root / "snapshot.db"
     etcdctl("--endpoints", cluster.etcd(0), "snapshot", "save", str(snapshot))
@@ -73,21 +73,21 @@ def members_wiped(stage: Any) -> Seen:
         member.kill()
     time.sleep(12)
     restore(cluster, snapshot)
-    seen["ready in"] = start_members_again(cluster)
-    aftermath(cluster, tables, seen)
-    seen["same map"] = cluster.view() == before
+    results["ready in"] = start_members_again(cluster)
+    aftermath(cluster, tables, results)
+    results["same map"] = cluster.view() == before
     # The emptiest shard gets the next table. According to the restored metadata, this is the shard that has since received another table.
-    seen["a new table"] = re.findall(r"Shard version mismatch, shard_info:ShardInfo \{.*?\}, expect version:\d+", cluster.sql(0, CREATE % "new").text)
-    return seen
+    results["a new table"] = re.findall(r"Shard version mismatch, shard_info:ShardInfo \{.*?\}, expect version:\d+", cluster.sql(0, CREATE % "new").text)
+    return results
 
 
 @takes(75)
 def quorum_gone_for_good(stage: Any) -> Seen:
     """Only one member's database file is left."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster().start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 2)
+    results["written"] = write(cluster, tables, 2)
     settle(cluster)
     before = cluster.view()
     for index in (1, 2):
@@ -96,16 +96,16 @@ def quorum_gone_for_good(stage: Any) -> Seen:
     database = stage.root / "db"
     shutil.copy(cluster.meta_data(0) / "etcd" / "member" / "snap" / "db", database)
     restore(cluster, database, "--skip-hash-check")
-    seen["ready in"] = start_members_again(cluster)
-    aftermath(cluster, tables, seen)
-    seen["same map"] = cluster.view() == before
-    return seen
+    results["ready in"] = start_members_again(cluster)
+    aftermath(cluster, tables, results)
+    results["same map"] = cluster.view() == before
+    return results
 
 
 @takes(70)
 def empty_disk(stage: Any) -> Seen:
     """A node returns under its old address with an empty disk."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster().start()
     tables = table_per_shard(cluster)
     write(cluster, tables, 2)
@@ -116,13 +116,13 @@ def empty_disk(stage: Any) -> Seen:
     cluster.nodes[1].start()
     wait_for("shards that hang", lambda: set(cluster.shards(1).values()) == {"Opening"} and set(cluster.shards(1)) == its_shards, 30)
     time.sleep(8)
-    seen["shards still"] = set(cluster.shards(1).values())
-    seen["its tables"] = [cluster.sql(0, "SELECT * FROM %s" % table).text for table in its_tables]
+    results["shards still"] = set(cluster.shards(1).values())
+    results["its tables"] = [cluster.sql(0, "SELECT * FROM %s" % table).text for table in its_tables]
     others = [table for table in tables if table not in its_tables]
-    seen["other rows"] = count(cluster, others) == 2 * len(others)
+    results["other rows"] = count(cluster, others) == 2 * len(others)
     listed = cluster.meta("POST", "/api/v1/getShardTables", {"clusterName": NAME, "shardIDs": sorted(its_shards)}).body["data"]
     # Every answer includes shard 0.
-    seen["listed"] = sorted(table["Name"] for shard in its_shards for table in listed[str(shard)]["Tables"]) == sorted(its_tables)
+    results["listed"] = sorted(table["Name"] for shard in its_shards for table in listed[str(shard)]["Tables"]) == sorted(its_tables)
     for table in its_tables:
         reply = ask("DELETE", cluster.api(0) + "/api/v1/table", {"clusterName": NAME, "schemaName": "public", "table": table})
         assert reply.body == {"status": "success", "data": "success"}, reply
@@ -131,9 +131,9 @@ def empty_disk(stage: Any) -> Seen:
     cluster.wait_ready()
     for table in its_tables:
         assert cluster.sql(0, CREATE % table).status == 200
-    seen["rows in the new tables"] = count(cluster, its_tables)
-    seen["written anew"] = write(cluster, its_tables, 1) == count(cluster, its_tables)
-    return seen
+    results["rows in the new tables"] = count(cluster, its_tables)
+    results["written anew"] = write(cluster, its_tables, 1) == count(cluster, its_tables)
+    return results
 
 
 @takes(60)

@@ -38,32 +38,32 @@ def served_by_others(cluster: Cluster, dead: int) -> bool:
 
 @takes(130)
 def failover(stage: Any) -> Seen:
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(topology="dynamic", **stage.shared_storage())
     cluster.start_members()
     cluster.start_nodes()
-    seen["first start"] = seconds_until("all Ready", cluster.ready, 40)
+    results["first start"] = seconds_until("all Ready", cluster.ready, 40)
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 3)
+    results["written"] = write(cluster, tables, 3)
     settle(cluster)
     before = cluster.view()
     cluster.nodes[0].stop()
     cluster.nodes[0].start()
-    seen["quick restart"] = seconds_until("back", lambda: cluster.ready() and cluster.view() == before, 30)
+    results["quick restart"] = seconds_until("back", lambda: cluster.ready() and cluster.view() == before, 30)
     settle(cluster)
     cluster.nodes[2].kill()
-    seen["failover"] = seconds_until("failover", lambda: served_by_others(cluster, 2), 70)
-    seen["read after the failover"] = count(cluster, tables)
+    results["failover"] = seconds_until("failover", lambda: served_by_others(cluster, 2), 70)
+    results["read after the failover"] = count(cluster, tables)
     cluster.nodes[2].start()
-    seen["rebalanced after the return"] = seconds_until("its share", lambda: cluster.ready() and cluster.view() == before, 60)
+    results["rebalanced after the return"] = seconds_until("its share", lambda: cluster.ready() and cluster.view() == before, 60)
     settle(cluster)
     cluster.nodes[1].stop()
     started = time.monotonic()
     revoke_locks(cluster, 1)
     wait_for("failover", lambda: served_by_others(cluster, 1), 60)
-    seen["failover with revoked locks"] = time.monotonic() - started
-    seen["read"] = count(cluster, tables)
-    return seen
+    results["failover with revoked locks"] = time.monotonic() - started
+    results["read"] = count(cluster, tables)
+    return results
 
 
 def hung_until_forgotten(cluster: Cluster, node: int) -> Tuple[Set[int], float]:
@@ -76,8 +76,8 @@ def hung_until_forgotten(cluster: Cluster, node: int) -> Tuple[Set[int], float]:
         seconds = time.monotonic() - started
         cluster.nodes[node].resume()
         time.sleep(8)
-        told_to_open = {shard for other in range(len(cluster.nodes)) if other != node for shard in cluster.shards(other)}
-        if mine <= set(cluster.shards(node)) - told_to_open:
+        on_other_nodes = {shard for other in range(len(cluster.nodes)) if other != node for shard in cluster.shards(other)}
+        if mine <= set(cluster.shards(node)) - on_other_nodes:
             return mine, seconds
         # The scheduler ran during the pause: it ordered this node to close a shard, or another one to open it.
         cluster.move_leader()
@@ -88,30 +88,30 @@ def hung_until_forgotten(cluster: Cluster, node: int) -> Tuple[Set[int], float]:
 @takes(75)
 def map_lost(stage: Any) -> Seen:
     """A node hangs for 14 s. It then runs and reports its shards as Ready, but can't be routed to until the leadership moves."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(topology="dynamic", **stage.shared_storage()).start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 1)
+    results["written"] = write(cluster, tables, 1)
     settle(cluster)
-    mine, seen["forgotten after"] = hung_until_forgotten(cluster, 1)
-    seen["node says"] = set(cluster.shards(1).values())
-    seen["still lost"] = not mine & set(cluster.view())
+    mine, results["forgotten after"] = hung_until_forgotten(cluster, 1)
+    results["node says"] = set(cluster.shards(1).values())
+    results["still lost"] = not mine & set(cluster.view())
     # On a busy machine, other shards may still be opening.
     wait_for("nobody on the way", lambda: not any(diagnose(cluster).values()), 20)
-    seen["diagnose"] = diagnose(cluster)
+    results["diagnose"] = diagnose(cluster)
     cluster.move_leader()
-    seen["repaired by a leader move"] = seconds_until("the map", lambda: mine <= cluster.mapped_to(1), 20)
-    seen["read"] = count(cluster, tables)
+    results["repaired by a leader move"] = seconds_until("the map", lambda: mine <= cluster.mapped_to(1), 20)
+    results["read"] = count(cluster, tables)
     settle(cluster)
     shard = min(mine)
     other = next(cluster.node_name(i) for i in (0, 2))
     for _ in range(TRANSFERS):
         assert transfer(cluster, shard, cluster.node_name(1), other).status == 200
-        seen["transferred"] = seconds_until("transferred", lambda: cluster.view().get(shard) == other, 15)
-        seen["reverted"] = seconds_until("reverted", lambda: cluster.shards(1).get(shard) == "Ready", 30)
+        results["transferred"] = seconds_until("transferred", lambda: cluster.view().get(shard) == other, 15)
+        results["reverted"] = seconds_until("reverted", lambda: cluster.shards(1).get(shard) == "Ready", 30)
         time.sleep(HEARTBEATS)
         if shard in cluster.mapped_to(1):
-            return seen
+            return results
         # The shard returned before the node had reported its loss. Its reports never changed, and the shard map only follows changes.
         cluster.move_leader()
         settle(cluster)
@@ -121,7 +121,7 @@ def map_lost(stage: Any) -> Seen:
 @takes(100)
 def frozen(stage: Any) -> Seen:
     """If the scheduler is frozen too early, the leader panics. Later it prevents failovers, until a new leader resets it."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(topology="dynamic", **stage.shared_storage()).start()
     create(cluster, "t0")
     settle(cluster)
@@ -129,8 +129,8 @@ def frozen(stage: Any) -> Seen:
     cluster.wait_leader()
     leader = cluster.leader_index()
     set_frozen(cluster, True)
-    seen["panic's exit code"] = cluster.members[leader].exit_code(15)
-    seen["panic"] = cluster.members[leader].log()
+    results["panic's exit code"] = cluster.members[leader].exit_code(15)
+    results["panic"] = cluster.members[leader].log()
     wait_for("the member back", lambda: cluster.healthy(leader), 20)
     cluster.wait_leader(40)
     settle(cluster, FIRST_PLAN)
@@ -138,14 +138,14 @@ def frozen(stage: Any) -> Seen:
     cluster.nodes[0].kill()
     # A failover takes about 25 s.
     time.sleep(40)
-    seen["served while frozen"] = served_by_others(cluster, 0)
+    results["served while frozen"] = served_by_others(cluster, 0)
     set_frozen(cluster, False)
-    seen["failover after the thaw"] = seconds_until("failover", lambda: served_by_others(cluster, 0), 40)
+    results["failover after the thaw"] = seconds_until("failover", lambda: served_by_others(cluster, 0), 40)
     set_frozen(cluster, True)
     cluster.move_leader()
     cluster.wait_leader()
-    seen["frozen after a leader change"] = cluster.meta("GET", "/debug/clusters/%s/enableSchedule" % NAME).body["data"]
-    return seen
+    results["frozen after a leader change"] = cluster.meta("GET", "/debug/clusters/%s/enableSchedule" % NAME).body["data"]
+    return results
 
 
 def spread(cluster: Cluster) -> List[int]:
@@ -154,34 +154,36 @@ def spread(cluster: Cluster) -> List[int]:
 
 def settled(cluster: Cluster) -> List[List[int]]:
     """Return the number of shards per node if no procedure is running. While a shard moves, no node has it, not even between two moves."""
-    found = spread(cluster)
-    return [found] if quiet(cluster) and sum(found) == SHARD_TOTAL else []
+    counts = spread(cluster)
+    return [counts] if quiet(cluster) and sum(counts) == SHARD_TOTAL else []
 
 
 @takes(60)
 def growth(stage: Any) -> Seen:
     """Three nodes with a count of 4; the fourth node; an affinity for a shard that doesn't exist; a fifth node."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(topology="dynamic", node_count=4, **stage.shared_storage())
     cluster.start_members()
     cluster.start_nodes()
     time.sleep(12)
-    seen["three of four"] = spread(cluster)
+    results["three of four"] = spread(cluster)
     fourth = cluster.add_node()
     cluster.nodes[fourth].start()
-    seen["filled after the fourth"] = seconds_until("all Ready", cluster.ready, 40)
+    results["filled after the fourth"] = seconds_until("all Ready", cluster.ready, 40)
     create(cluster, "t0")
     settle(cluster)
     # With four nodes each one has two shards, whatever their addresses.
     rules = "/api/v1/clusters/%s/shardAffinities" % NAME
     assert cluster.meta("POST", rules, [{"shardID": 97, "numAllowedOtherShards": 0}]).body == {"status": "success"}
-    seen["with an affinity"] = wait_for("a node without shards", lambda: [found for found in settled(cluster) if 0 in found], 60, 0.5)[0]
+    results["with an affinity"] = wait_for(
+        "a node without shards", lambda: [counts for counts in settled(cluster) if 0 in counts], 60, 0.5
+    )[0]
     assert cluster.meta("DELETE", rules, {"shardIDs": [97]}).body == {"status": "success"}
-    seen["without it"] = wait_for("each its share", lambda: [found for found in settled(cluster) if 0 not in found], 60, 0.5)[0]
+    results["without it"] = wait_for("each its share", lambda: [counts for counts in settled(cluster) if 0 not in counts], 60, 0.5)[0]
     fifth = cluster.add_node()
     cluster.nodes[fifth].start()
-    seen["the fifth has shards after"] = seconds_until(
+    results["the fifth has shards after"] = seconds_until(
         "shards on the fifth", lambda: cluster.ready() and bool(cluster.mapped_to(fifth)), 90
     )
-    seen["five nodes"] = spread(cluster)
-    return seen
+    results["five nodes"] = spread(cluster)
+    return results

@@ -1,4 +1,4 @@
-"""The shard keeper: a data node fails, and a leader doesn't know the newest shard map in its own etcd."""
+"""The shard keeper: a data node fails, and a leader misses the newest shard map in its own etcd."""
 
 from __future__ import annotations
 
@@ -136,7 +136,7 @@ def miss_a_view(cluster: Cluster, leader: int, real: bool) -> None:
 
 @takes(60)
 def stayed_behind(stage: Any) -> Seen:
-    """A leader that doesn't know the newest shard map in its own etcd, first without keepers, then with them."""
+    """A leader that has missed the newest shard map in its own etcd, first without keepers, then with them."""
     results: Seen = {}
     cluster = stage.cluster(nodes=0, node_count=5000)
     cluster.start_members()

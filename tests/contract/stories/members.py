@@ -1,4 +1,4 @@
-"""HoraeMeta's members: common start, moved, stopped and killed leaders, quorum, and replacement."""
+"""HoraeMeta's members: simultaneous start, moved, stopped and killed leaders, quorum, and replacement."""
 
 from __future__ import annotations
 
@@ -53,62 +53,62 @@ def new_leader_after(cluster: Cluster, old: int) -> float:
 
 @takes(100)
 def leaders(stage: Any) -> Seen:
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster()
     started = time.monotonic()
     cluster.start_members()
-    seen["ready together in"] = time.monotonic() - started
+    results["ready together in"] = time.monotonic() - started
     cluster.start_nodes()
     cluster.wait_ready()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 2)
+    results["written"] = write(cluster, tables, 2)
     settle(cluster)
     before = cluster.view()
     elsewhere = next(table for table in tables if table not in cluster.tables_on(0))
     with Reader(cluster, elsewhere) as reader:
         cluster.move_leader()
         time.sleep(2)
-    seen["failed while the leader moved"] = reader.failed
+    results["failed while the leader moved"] = reader.failed
     follower = next(i for i in range(3) if i != cluster.leader_index() and cluster.proxy.backend != cluster.backend(i))
     with Reader(cluster, elsewhere) as reader:
-        seen["follower's exit code"] = cluster.members[follower].stop()
+        results["follower's exit code"] = cluster.members[follower].stop()
         time.sleep(4)
         cluster.members[follower].start()
         wait_for("the follower back", lambda: cluster.healthy(follower), 20)
-    seen["failed without a follower"], seen["asked without a follower"] = reader.failed, reader.asked
+    results["failed without a follower"], results["asked without a follower"] = reader.failed, reader.asked
     settle(cluster)
     old = cluster.leader_index()
     cluster.members[old].stop()
-    seen["new leader after a stop"] = new_leader_after(cluster, old)
+    results["new leader after a stop"] = new_leader_after(cluster, old)
     cluster.members[old].start()
     wait_for("the old leader back", lambda: cluster.healthy(old), 20)
     settle(cluster)
     old = cluster.leader_index()
     cluster.members[old].kill()
-    seen["etcd survives its daemon"] = status_of(cluster.etcd(old) + "/health") != 0
-    seen["new leader after SIGKILL"] = new_leader_after(cluster, old)
+    results["etcd survives its daemon"] = status_of(cluster.etcd(old) + "/health") != 0
+    results["new leader after SIGKILL"] = new_leader_after(cluster, old)
     cluster.members[old].start()
     wait_for("the killed leader back", lambda: cluster.healthy(old), 20)
     settle(cluster)
-    seen["same map"] = cluster.view() == before
-    seen["read"] = count(cluster, tables)
-    return seen
+    results["same map"] = cluster.view() == before
+    results["read"] = count(cluster, tables)
+    return results
 
 
 @takes(45)
 def quorum(stage: Any) -> Seen:
     """Two of three members are stopped, then all of them for longer than a node's expiry time."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster().start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 1)
+    results["written"] = write(cluster, tables, 1)
     settle(cluster)
     before = cluster.view()
     for index in (1, 2):
         cluster.members[index].kill()
     wait_for("etcd without quorum", lambda: status_of(cluster.etcd(0) + "/health", timeout=6) == 503, 30)
-    seen["etcd health"] = ask("GET", cluster.etcd(0) + "/health").body
-    seen["meta health"] = ask("GET", cluster.api(0) + "/api/v1/health").body
+    results["etcd health"] = ask("GET", cluster.etcd(0) + "/health").body
+    results["meta health"] = ask("GET", cluster.api(0) + "/api/v1/health").body
     cluster.members[0].stop()
     time.sleep(15)
     for member in cluster.members:
@@ -116,33 +116,33 @@ def quorum(stage: Any) -> Seen:
     wait_for("members healthy", lambda: all(cluster.healthy(i) for i in range(3)), 40)
     cluster.wait_leader()
     settle(cluster)
-    seen["same map"] = cluster.view() == before
-    seen["ended for another reason"] = [node.name for node in cluster.nodes if node.restarts and PANIC not in node.log()]
-    seen["read"] = count(cluster, tables)
-    return seen
+    results["same map"] = cluster.view() == before
+    results["ended for another reason"] = [node.name for node in cluster.nodes if node.restarts and PANIC not in node.log()]
+    results["read"] = count(cluster, tables)
+    return results
 
 
 @takes(75)
 def late_renewals(stage: Any) -> Seen:
     """Every follower is restarted once, which interrupts the renewal of shard locks. The data node is restarted just before the late renewal."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(nodes=1, node_count=1).start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 1)
+    results["written"] = write(cluster, tables, 1)
     # The first renewal of a new lock is late too.
     wait_for("all locks renewed", lambda: least_lock(cluster) < 10, 40, 0.3)
     wait_for("all locks renewed", lambda: least_lock(cluster) > 18, 20, 0.3)
     # Renewals follow after a third of 30 s. etcd reports whole seconds, and a busy machine is late.
-    seen["renewed in time while all is well"] = _lowest(cluster, 12) >= 17
+    results["renewed in time while all is well"] = _lowest(cluster, 12) >= 17
     for index in (index for index in range(3) if index != cluster.leader_index()):
         cluster.members[index].stop()
         cluster.members[index].start()
         wait_for("the follower back", lambda: cluster.healthy(index), 20)  # noqa: B023
-    seen["late after"] = seconds_until("a late renewal", lambda: least_lock(cluster) <= 9, 40)
+    results["late after"] = seconds_until("a late renewal", lambda: least_lock(cluster) <= 9, 40)
     cluster.nodes[0].stop()
     cluster.nodes[0].start()
-    seen["back after"] = wait_whole(cluster, tables, 90)
-    return dict(seen, log=cluster.nodes[0].log(), restarts=cluster.nodes[0].restarts, read=count(cluster, tables))
+    results["back after"] = wait_whole(cluster, tables, 90)
+    return dict(results, log=cluster.nodes[0].log(), restarts=cluster.nodes[0].restarts, read=count(cluster, tables))
 
 
 def _lowest(cluster: Cluster, seconds: float) -> int:
@@ -170,7 +170,7 @@ def members_of(cluster: Cluster) -> List[Any]:
 @takes(40)
 def replacement(stage: Any) -> Seen:
     """A member has lost its disk and can't simply start again. It is removed, added as a learner and promoted."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(nodes=0)
     cluster.start_members()
     if cluster.leader_index() == 2:
@@ -178,30 +178,30 @@ def replacement(stage: Any) -> Seen:
     cluster.members[2].stop()
     shutil.rmtree(cluster.meta_data(2))
     cluster.members[2].start()
-    seen["wiped exit code"] = cluster.members[2].exit_code(30)
+    results["wiped exit code"] = cluster.members[2].exit_code(30)
     cluster.members[2].stop()
-    seen["wiped log"] = cluster.members[2].log()
+    results["wiped log"] = cluster.members[2].log()
     shutil.rmtree(cluster.meta_data(2))
     removed = ask("DELETE", cluster.api(0) + "/api/v1/etcd/member", {"memberName": "m3"})
-    seen["removed"] = removed.body
+    results["removed"] = removed.body
     wait_for("etcd to take a learner", lambda: learner_added(cluster), 20, 0.5)
     cluster.members[2] = cluster.member(2, state="existing")
     cluster.members[2].start()
     wait_for("the learner in the list", lambda: any(m.get("name") == "m3" for m in members_of(cluster)), 20)
     wait_for("the learner's own API", lambda: status_of(cluster.api(2) + "/api/v1/health") == 200, 20)
-    seen["learner says"] = ask("GET", cluster.api(2) + "/api/v1/health").body
+    results["learner says"] = ask("GET", cluster.api(2) + "/api/v1/health").body
     promote = wait_for("promoted", lambda: promoted(cluster), 30, 0.5)
-    seen["promoted"] = promote
+    results["promoted"] = promote
     wait_for("three healthy members", lambda: all(cluster.healthy(i) for i in range(3)) and cluster.leader(), 30)
-    seen["voting members"] = [m["name"] for m in members_of(cluster) if not m.get("isLearner")]
-    seen["voter added"] = add_voter_and_take_it_back(cluster)
-    return seen
+    results["voting members"] = [m["name"] for m in members_of(cluster) if not m.get("isLearner")]
+    results["voter added"] = add_voter_and_take_it_back(cluster)
+    return results
 
 
 def learner_added(cluster: Cluster) -> bool:
     """Add a learner. etcd refuses this for some seconds after a member was removed."""
-    order = {"peerURLs": [cluster.peer(2)], "isLearner": True}
-    return ask("POST", cluster.etcd(0) + "/v3/cluster/member/add", order).status == 200
+    body = {"peerURLs": [cluster.peer(2)], "isLearner": True}
+    return ask("POST", cluster.etcd(0) + "/v3/cluster/member/add", body).status == 200
 
 
 def promoted(cluster: Cluster) -> Any:
@@ -238,7 +238,7 @@ def add_voter_and_take_it_back(cluster: Cluster) -> Seen:
         added = wait_for("etcd to take another member", lambda: added_voter(cluster, refusals), 20, 0.5)
     except AssertionError as error:
         raise AssertionError("%s; it said %s" % (error, sorted(set(refusals)))) from error
-    found = nameless(cluster)
+    unnamed = nameless(cluster)
     by_name = ask("DELETE", cluster.api(0) + "/api/v1/etcd/member", {"memberName": "m4"})
-    by_id = removed_by_id(cluster, found[0])
-    return {"status": added.status, "nameless": found, "by name": by_name, "by id": by_id, "left": len(members_of(cluster))}
+    by_id = removed_by_id(cluster, unnamed[0])
+    return {"status": added.status, "nameless": unnamed, "by name": by_name, "by id": by_id, "left": len(members_of(cluster))}

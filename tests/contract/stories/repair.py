@@ -90,8 +90,8 @@ def start(stage: Any, seen: Seen) -> Cluster:
     seen["written"] = write(cluster, seen["tables"], 5)
     settle(cluster)
     topology = topology_of(cluster)
-    looked = observe(topology)
-    verify.write_record(topology, looked, verify.assignment_of(topology, looked), 2.0)
+    observation = observe(topology)
+    verify.write_record(topology, observation, verify.assignment_of(topology, observation), 2.0)
     seen["record"] = cluster.view()
     return cluster
 
@@ -99,9 +99,9 @@ def start(stage: Any, seen: Seen) -> Cluster:
 def locks_left(cluster: Cluster) -> List[int]:
     """Return the remaining seconds of the shard locks in etcd."""
     keys = [base64.b64encode(("/horaedb/%s/shards%s" % (NAME, end)).encode()).decode() for end in "/0"]
-    found = ask("POST", cluster.etcd(0) + "/v3/kv/range", {"key": keys[0], "range_end": keys[1]}).body.get("kvs", [])
-    lives = [ask("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in found]
-    return [int(life.get("TTL", 0)) for life in lives]
+    locks = ask("POST", cluster.etcd(0) + "/v3/kv/range", {"key": keys[0], "range_end": keys[1]}).body.get("kvs", [])
+    leases = [ask("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in locks]
+    return [int(lease.get("TTL", 0)) for lease in leases]
 
 
 def serving(cluster: Cluster, index: int) -> None:
@@ -128,8 +128,8 @@ def end(cluster: Cluster, seen: Seen, repair: Repair) -> Seen:
 @takes(90)
 def two_of_eight(stage: Any) -> Seen:
     """The node with two shards was down for too long, and a manual repair was interrupted."""
-    seen: Seen = {}
-    cluster = start(stage, seen)
+    results: Seen = {}
+    cluster = start(stage, results)
     index = next(i for i in range(3) if len(cluster.mapped_to(i)) == 2)
     lost: Set[int] = cluster.mapped_to(index)
     cluster.nodes[index].stop()
@@ -139,21 +139,21 @@ def two_of_eight(stage: Any) -> Seen:
     set_topology_type(cluster, "dynamic")
     leader = cluster.leader()
     repair = Repair(topology_of(cluster))
-    seen["cut off"] = repair.plan()[1].dynamic_left
-    seen["lost"] = set(repair.plan()[1].lost) == lost
+    results["cut off"] = repair.plan()[1].dynamic_left
+    results["lost"] = set(repair.plan()[1].lost) == lost
     restored = repair.restore()
-    seen["restored"], seen["seconds"] = set(restored.shards) == lost, restored.elapsed
-    seen["leader moved"] = cluster.leader() != leader
-    return end(cluster, seen, repair)
+    results["restored"], results["seconds"] = set(restored.shards) == lost, restored.elapsed
+    results["leader moved"] = cluster.leader() != leader
+    return end(cluster, results, repair)
 
 
 @takes(130)
 def eight_of_eight(stage: Any) -> Seen:
     """All nodes were silent for too long. They still serve their shards, but nothing is routed to them."""
-    seen: Seen = {}
-    cluster = start(stage, seen)
+    results: Seen = {}
+    cluster = start(stage, results)
     disks: Dict[str, List[int]] = {"db%d" % (i + 1): sorted(disk_shards.on_disk(str(cluster.data(i)))) for i in range(3)}
-    seen["disks"] = disks == {"db%d" % (i + 1): sorted(cluster.mapped_to(i)) for i in range(3)}
+    results["disks"] = disks == {"db%d" % (i + 1): sorted(cluster.mapped_to(i)) for i in range(3)}
     for node in cluster.nodes:
         node.pause()
     forgotten(cluster, set(range(8)))
@@ -165,9 +165,9 @@ def eight_of_eight(stage: Any) -> Seen:
     wait_for("shards to be served", lambda: sum(len(cluster.shards(i)) for i in range(3)) == 8, 40)
     repair = Repair(topology_of(cluster))
     plan = repair.plan()[1]
-    seen["lost"], seen["restart"] = len(plan.lost), plan.restart
+    results["lost"], results["restart"] = len(plan.lost), plan.restart
     proposal = disk_shards.propose(repair.topology, repair.plan()[0], sorted(plan.lost), {})
-    seen["proposal"] = proposal.sure and dict(proposal.shards) == dict(plan.lost)
+    results["proposal"] = proposal.sure and dict(proposal.shards) == dict(plan.lost)
     for host in plan.restart:
         index = int(host[2:]) - 1
         cluster.nodes[index].stop()
@@ -175,7 +175,7 @@ def eight_of_eight(stage: Any) -> Seen:
         serving(cluster, index)
     # As on slow hosts: some lock of a previous process is about to expire, and reacquiring it then causes a panic.
     wait_for("a lock near its end", lambda: any(left < DANGER for left in locks_left(cluster)), 40, 0.3)
-    seen["restart afterwards"] = repair.plan()[1].restart
-    seen["seconds"] = repair.restore().elapsed
-    seen["panics"] = sum(node.log().count("we have to panic") for node in cluster.nodes)
-    return end(cluster, seen, repair)
+    results["restart afterwards"] = repair.plan()[1].restart
+    results["seconds"] = repair.restore().elapsed
+    results["panics"] = sum(node.log().count("we have to panic") for node in cluster.nodes)
+    return end(cluster, results, repair)

@@ -1,4 +1,4 @@
-"""Failed starts and their logs, and normal ends."""
+"""Failed starts and their logs, and normal exits."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def data_nodes(stage: Any) -> Seen:
     cluster = stage.cluster(members=1, nodes=1, node_count=1, proxy=False, lock_ttl=60).start()
     desk = Desk(stage, cluster)
     free = {"http_port": 0, "grpc_port": 0, "mysql_port": 0, "postgresql_port": 0}
-    seen: Seen = {
+    results: Seen = {
         "missing file": run([stage.binaries.db, "-c", "/nonexistent.toml"]),
         "malformed": desk.db('[node]\naddr = "x\nsecret = "%s"\n' % SECRET),
         "unknown root table": desk.db(desk.good() + "\n[cluster_delpoyment]\nx = 1\n"),
@@ -106,10 +106,10 @@ def data_nodes(stage: Any) -> Seen:
     typo.start()
     cluster.nodes[0] = typo
     cluster.wait_ready()
-    seen["typo below the root"] = typo.running()
+    results["typo below the root"] = typo.running()
     started = time.monotonic()
-    seen["SIGTERM"] = typo.stop(signal.SIGTERM), time.monotonic() - started
-    return seen
+    results["SIGTERM"] = typo.stop(signal.SIGTERM), time.monotonic() - started
+    return results
 
 
 @takes(15)
@@ -118,7 +118,7 @@ def members(stage: Any) -> Seen:
     binary, good = stage.binaries.meta, cluster.root / "m1" / "horaemeta.toml"
     bad = cluster.root / "bad.toml"
     bad.write_text("[log\n")
-    seen: Seen = {
+    results: Seen = {
         "missing file": run([binary, "--config", "/nonexistent.toml"]),
         "malformed": run([binary, "--config", str(bad)]),
         "version": run([binary, "--version"]),
@@ -127,7 +127,7 @@ def members(stage: Any) -> Seen:
     unwanted = {"default-http-port": 1, "node-name": "from-the-file"}
     cluster.members[0] = cluster.member(0, environment={"NODE_NAME": "m1"}, **unwanted)
     cluster.start_members()
-    seen["log"] = cluster.members[0].log()
-    seen["name"] = ask("GET", cluster.api(0) + "/api/v1/etcd/member").body["data"]["members"][0]["name"]
-    seen["announcement"] = ask("GET", cluster.api(0) + "/debug/simulator")
-    return seen
+    results["log"] = cluster.members[0].log()
+    results["name"] = ask("GET", cluster.api(0) + "/api/v1/etcd/member").body["data"]["members"][0]["name"]
+    results["announcement"] = ask("GET", cluster.api(0) + "/debug/simulator")
+    return results

@@ -31,62 +31,62 @@ CREATE_ONE = "CREATE TABLE one (name string TAG, value double NOT NULL, t timest
 @takes(75)
 def restarts(stage: Any) -> Seen:
     """A node is restarted, then killed, each time after acknowledged writes."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster()
     cluster.start_members()
     started = time.monotonic()
     cluster.start_nodes()
     cluster.wait_ready()
-    seen["first start"] = time.monotonic() - started
+    results["first start"] = time.monotonic() - started
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 4)
+    results["written"] = write(cluster, tables, 4)
     before = cluster.view()
     # Locks that are about to expire are tested in late_renewals.
     wait_for("locks with time left", lambda: least_lock(cluster) > 16, 30)
-    seen["exit code of SIGTERM"] = cluster.nodes[0].stop()
+    results["exit code of SIGTERM"] = cluster.nodes[0].stop()
     cluster.nodes[0].start()
     wait_for("the node to report nothing", lambda: diagnose(cluster)["unregisteredShards"], 10, 0.05)
-    seen["diagnose right after a restart"] = diagnose(cluster)
-    seen["back after a restart"] = wait_whole(cluster, tables)
-    seen["same map"] = cluster.view() == before
-    seen["read after a restart"] = count(cluster, tables, through=1)
-    seen["written"] += write(cluster, tables, 4, first=4)
+    results["diagnose right after a restart"] = diagnose(cluster)
+    results["back after a restart"] = wait_whole(cluster, tables)
+    results["same map"] = cluster.view() == before
+    results["read after a restart"] = count(cluster, tables, through=1)
+    results["written"] += write(cluster, tables, 4, first=4)
     wait_for("locks with time left", lambda: least_lock(cluster) > 16, 30)
     cluster.nodes[1].kill()
     time.sleep(1)
     cluster.nodes[1].start()
-    seen["back after SIGKILL"] = wait_whole(cluster, tables)
-    seen["read after SIGKILL"] = count(cluster, tables, through=2)
-    return seen
+    results["back after SIGKILL"] = wait_whole(cluster, tables)
+    results["read after SIGKILL"] = count(cluster, tables, through=2)
+    return results
 
 
 @takes(90)
 def away_too_long(stage: Any) -> Seen:
     """A node is down for more than ten seconds. Its shards don't return until they are repaired."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster().start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 5)
+    results["written"] = write(cluster, tables, 5)
     settle(cluster)
     record = cluster.view()
     lost, its_tables = cluster.mapped_to(2), cluster.tables_on(2)
     started = time.monotonic()
     cluster.nodes[2].stop()
     forgotten(cluster, lost)
-    seen["forgotten after"] = time.monotonic() - started
+    results["forgotten after"] = time.monotonic() - started
     cluster.nodes[2].start()
     # Longer than two ticks of the scheduler, and many heartbeats.
     time.sleep(12)
-    seen["still forgotten"] = not lost & set(cluster.view())
-    seen["holds nothing"] = cluster.shards(2) == {}
-    seen["its tables"] = [cluster.sql(0, "SELECT * FROM %s" % table).text for table in its_tables]
-    seen["other shards"] = set(cluster.view()) == set(record) - lost
-    seen["transfer to nobody"] = transfer(cluster, min(lost), "", NOBODY).body
-    seen["repaired in"] = repair(cluster, {shard: record[shard] for shard in lost})
-    seen["same map"] = cluster.view() == record
-    seen["read"] = count(cluster, tables)
-    seen["topology type"] = cluster.clusters()[0]["TopologyType"]
-    return seen
+    results["still forgotten"] = not lost & set(cluster.view())
+    results["holds nothing"] = cluster.shards(2) == {}
+    results["its tables"] = [cluster.sql(0, "SELECT * FROM %s" % table).text for table in its_tables]
+    results["other shards"] = set(cluster.view()) == set(record) - lost
+    results["transfer to nobody"] = transfer(cluster, min(lost), "", NOBODY).body
+    results["repaired in"] = repair(cluster, {shard: record[shard] for shard in lost})
+    results["same map"] = cluster.view() == record
+    results["read"] = count(cluster, tables)
+    results["topology type"] = cluster.clusters()[0]["TopologyType"]
+    return results
 
 
 def repair(cluster: Any, assignment: Dict[int, str]) -> float:
@@ -108,7 +108,7 @@ def repair(cluster: Any, assignment: Dict[int, str]) -> float:
 @takes(80)
 def map_lost_while_all_serve(stage: Any) -> Seen:
     """All nodes have the same member as their only meta_addr, and that member, a follower, is stopped."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(proxy=False).start()
     tables = table_per_shard(cluster)
     write(cluster, tables, 1)
@@ -116,39 +116,39 @@ def map_lost_while_all_serve(stage: Any) -> Seen:
         cluster.move_leader()
     settle(cluster)
     cluster.members[0].stop()
-    seen["forgotten after"] = forgotten(cluster, set(range(8)))
+    results["forgotten after"] = forgotten(cluster, set(range(8)))
     cluster.members[0].start()
     wait_for("the member back", lambda: cluster.healthy(0), 20)
     cluster.wait_leader()
     time.sleep(6)
-    seen["view"] = cluster.view()
-    seen["nodes"] = [set(cluster.shards(i).values()) for i in range(3)]
-    seen["diagnose"] = diagnose(cluster)
+    results["view"] = cluster.view()
+    results["nodes"] = [set(cluster.shards(i).values()) for i in range(3)]
+    results["diagnose"] = diagnose(cluster)
     elsewhere = next(table for table in tables if table not in cluster.tables_on(0))
-    seen["select through another node"] = cluster.sql(0, "SELECT * FROM %s" % elsewhere).text
+    results["select through another node"] = cluster.sql(0, "SELECT * FROM %s" % elsewhere).text
     cluster.move_leader()
     cluster.wait_leader()
     time.sleep(6)
-    seen["view after a leader move"] = cluster.view()
-    return seen
+    results["view after a leader move"] = cluster.view()
+    return results
 
 
 @takes(110)
 def planned_downtime(stage: Any) -> Seen:
-    """The leadership moves right after a node was stopped: a new leader expires only nodes that it has heard."""
-    seen: Seen = {}
+    """The leadership moves right after a node was stopped: a new leader expires only nodes that have sent it a heartbeat."""
+    results: Seen = {}
     cluster = stage.cluster().start()
     tables = table_per_shard(cluster)
-    seen["written"] = write(cluster, tables, 3)
+    results["written"] = write(cluster, tables, 3)
     settle(cluster)
     before = cluster.view()
     cluster.nodes[0].kill()
     time.sleep(3)
     cluster.move_leader()
     time.sleep(35)
-    seen["map after 38 s"] = cluster.view() == before
+    results["map after 38 s"] = cluster.view() == before
     cluster.nodes[0].start()
-    seen["back after the start"] = wait_whole(cluster, tables)
+    results["back after the start"] = wait_whole(cluster, tables)
     settle(cluster)
     process = cluster.nodes[1].process.pid
     cluster.nodes[1].pause()
@@ -156,11 +156,11 @@ def planned_downtime(stage: Any) -> Seen:
     cluster.move_leader()
     time.sleep(32)
     cluster.nodes[1].resume()
-    seen["back after SIGCONT"] = wait_whole(cluster, tables)
-    seen["same process"] = cluster.nodes[1].process.pid == process
-    seen["same map"] = cluster.view() == before
-    seen["read"] = count(cluster, tables)
-    return seen
+    results["back after SIGCONT"] = wait_whole(cluster, tables)
+    results["same process"] = cluster.nodes[1].process.pid == process
+    results["same map"] = cluster.view() == before
+    results["read"] = count(cluster, tables)
+    return results
 
 
 def spread(cluster: Any) -> Tuple[int, ...]:
@@ -207,6 +207,6 @@ def restarted_again_and_again(stage: Any) -> Seen:
         cluster.nodes[0].stop()
         cluster.nodes[0].start()
         wait_for("the next round", lambda: cluster.ready() or PANIC in cluster.nodes[0].log(), 30)
-    seen: Seen = {"panicked after": time.monotonic() - started, "log": cluster.nodes[0].log()}
+    results: Seen = {"panicked after": time.monotonic() - started, "log": cluster.nodes[0].log()}
     wait_whole(cluster, tables, 90)
-    return dict(seen, restarts=cluster.nodes[0].restarts, read=count(cluster, tables))
+    return dict(results, restarts=cluster.nodes[0].restarts, read=count(cluster, tables))

@@ -23,22 +23,22 @@ def flush(cluster: Cluster, node: int) -> Dict[str, Any]:
 @takes(60)
 def object_store_away(stage: Any) -> Seen:
     """The bucket is missing; then the whole store is unreachable when the node starts."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(members=1, nodes=1, node_count=1, **stage.shared_storage()).start()
     bucket = stage.bucket()
     create(cluster, "old")
     write(cluster, ["old"], 2)
-    seen["flush"] = flush(cluster, 0)
-    seen["objects"] = len(bucket.objects())
+    results["flush"] = flush(cluster, 0)
+    results["objects"] = len(bucket.objects())
     with bucket.missing():
         create(cluster, "unsafe")
-        seen["acknowledged without a bucket"] = write(cluster, ["old", "unsafe"], 1, first=5)
-        seen["flush without a bucket"] = flush(cluster, 0)
-    seen["flush with the bucket again"] = flush(cluster, 0)
+        results["acknowledged without a bucket"] = write(cluster, ["old", "unsafe"], 1, first=5)
+        results["flush without a bucket"] = flush(cluster, 0)
+    results["flush with the bucket again"] = flush(cluster, 0)
     cluster.nodes[0].stop()
     cluster.nodes[0].start()
     cluster.wait_ready()
-    seen["flush after a restart"] = flush(cluster, 0)
+    results["flush after a restart"] = flush(cluster, 0)
     away = cluster.node_config(0)["analytic.storage.object_store"]
     cluster.nodes[0].stop()
     cluster.nodes[0] = cluster.node(0, analytic__storage__object_store=dict(away, endpoint="http://" + NOBODY))
@@ -47,14 +47,14 @@ def object_store_away(stage: Any) -> Seen:
     wait_for("shards that hang", lambda: "Opening" in cluster.shards(0).values(), 30)
     wait_for("an open shard", lambda: "Ready" in cluster.shards(0).values(), 30)
     time.sleep(6)
-    seen["old table"] = cluster.sql(0, "SELECT * FROM old").text
-    seen["create"] = wait_for("an acknowledged CREATE", lambda: acknowledged(cluster), 90, 0.5)
+    results["old table"] = cluster.sql(0, "SELECT * FROM old").text
+    results["create"] = wait_for("an acknowledged CREATE", lambda: acknowledged(cluster), 90, 0.5)
     cluster.nodes[0].stop()
     cluster.nodes[0] = cluster.node(0)
     cluster.nodes[0].start()
     cluster.wait_ready()
-    seen["rows in the end"] = count(cluster, ["old", "unsafe"])
-    return seen
+    results["rows in the end"] = count(cluster, ["old", "unsafe"])
+    return results
 
 
 def said_ok(cluster: Cluster) -> bool:
@@ -74,18 +74,18 @@ def acknowledged(cluster: Cluster) -> Any:
 @takes(25)
 def nothing_behind(stage: Any) -> Seen:
     """An unreachable broker, and an unreachable object store without HoraeMeta."""
-    seen: Seen = {}
+    results: Seen = {}
     cluster = stage.cluster(members=1, nodes=1, node_count=1)
     cluster.start_members()
     brokers = [NOBODY]
     node = cluster.node(0, supervised=False, analytic__wal={"type": "Kafka", "kafka": {"client": {"boost_brokers": brokers}}})
     started = time.monotonic()
     node.start()
-    seen["no broker"] = node.exit_code(30), node.log()
-    seen["without a broker for"] = time.monotonic() - started
+    results["no broker"] = node.exit_code(30), node.log()
+    results["without a broker for"] = time.monotonic() - started
     store = dict(stage.bucket().settings(), endpoint="http://" + NOBODY)
     alone = cluster.node(0, supervised=False, cluster_deployment={"mode": "NoMeta"}, analytic__storage__object_store=store)
     started = time.monotonic()
     alone.start()
-    seen["no store, NoMeta"] = alone.exit_code(30), time.monotonic() - started
-    return seen
+    results["no store, NoMeta"] = alone.exit_code(30), time.monotonic() - started
+    return results
