@@ -73,22 +73,22 @@ class Etcd:
         return self._spread(lambda endpoint: self._call(endpoint, path, body))
 
     def _spread(self, ask: Callable[[str], Asked]) -> Asked:
-        last = Unreachable("no endpoint")
+        last_error = Unreachable("no endpoint")
         for endpoint in random.sample(self._endpoints, len(self._endpoints)):
             try:
                 return ask(endpoint)
             except Unreachable as error:
-                last = error
+                last_error = error
                 if isinstance(error.__cause__, socket.timeout):
                     break
-        raise last
+        raise last_error
 
     def _call(self, endpoint: str, path: str, body: Dict[str, Any]) -> Answer:
         if not self._keeps:
             return call("POST", endpoint + path, body, self._timeout)
-        kept: Dict[str, Connection] = self._kept.__dict__
-        old = endpoint in kept
-        connection = kept.pop(endpoint, None)
+        connections: Dict[str, Connection] = self._kept.__dict__
+        reused = endpoint in connections
+        connection = connections.pop(endpoint, None)
         try:
             connection = connection or Connection(endpoint, self._timeout)
             answer = connection.call("POST", path, body)
@@ -96,10 +96,10 @@ class Etcd:
             if connection:
                 connection.close()
             # The server has closed the idle connection. After a timeout the request isn't repeated.
-            if old and isinstance(error.__cause__, ConnectionError):
+            if reused and isinstance(error.__cause__, ConnectionError):
                 return self._call(endpoint, path, body)
             raise
-        kept[endpoint] = connection
+        connections[endpoint] = connection
         return answer
 
     def status(self) -> Status:
@@ -113,13 +113,13 @@ class Etcd:
         return _kvs(self.post("/v3/kv/range", body))
 
     def get(self, key: str) -> Optional[KeyValue]:
-        found = self.range(key)
-        return found[0] if found else None
+        entries = self.range(key)
+        return entries[0] if entries else None
 
     def seen(self, key: str) -> Optional[KeyValue]:
-        """Return the key as this member has it, like a watch. Other members may have a newer value."""
-        found = _kvs(self.post("/v3/kv/range", {"key": b64(key), "serializable": True}))
-        return found[0] if found else None
+        """Read the key from this member's local copy, like a watch. Other members may have a newer value."""
+        entries = _kvs(self.post("/v3/kv/range", {"key": b64(key), "serializable": True}))
+        return entries[0] if entries else None
 
     def txn(self, success: List[Dict[str, Any]], compare: Optional[List[Dict[str, Any]]] = None) -> bool:
         return bool(self.post("/v3/kv/txn", {"compare": compare or [], "success": success}).get("succeeded", False))

@@ -21,13 +21,13 @@ LONGEST_LINE = 65537
 
 def read_headers(stream: Any) -> Dict[str, str]:
     """Read HTTP headers, with lower-case names. Python's own parser is slow, and each simulator on a host gets ten requests a second."""
-    found: Dict[str, str] = {}
+    headers: Dict[str, str] = {}
     for line in iter(stream.readline, b""):
         name, colon, value = line.decode("iso-8859-1").partition(":")
         if not colon:
             break
-        found[name.lower()] = value.strip()
-    return found
+        headers[name.lower()] = value.strip()
+    return headers
 
 
 class Unreachable(Exception):
@@ -77,8 +77,8 @@ class Connection:
     def call(self, method: str, path: str, body: Any = None, headers: Optional[Mapping[str, str]] = None) -> Answer:
         payload = (body if isinstance(body, bytes) else json.dumps(body).encode()) if body is not None else b""
         # A signed request contains its own Host header.
-        said = {"Host": self._host, **(headers or {"Content-Type": JSON_TYPE}), "Content-Length": str(len(payload))}
-        lines = ["%s %s HTTP/1.1" % (method, path or "/"), *("%s: %s" % header for header in said.items())]
+        all_headers = {"Host": self._host, **(headers or {"Content-Type": JSON_TYPE}), "Content-Length": str(len(payload))}
+        lines = ["%s %s HTTP/1.1" % (method, path or "/"), *("%s: %s" % header for header in all_headers.items())]
         try:
             self._socket.sendall("\r\n".join([*lines, "", ""]).encode("iso-8859-1") + payload)
             return self._answer()
@@ -105,10 +105,10 @@ class Connection:
         return chunk
 
     def _exactly(self, size: int) -> bytes:
-        found = self._answers.read(size)
-        if len(found) < size:
+        data = self._answers.read(size)
+        if len(data) < size:
             raise ValueError("the connection was closed in the middle of an answer")
-        return found
+        return data
 
     def close(self) -> None:
         self._answers.close()
@@ -158,25 +158,25 @@ class Routes:
 
     def __call__(self, request: Request) -> Response:
         parts = request.path.split("/")
-        known = False
+        path_known = False
         for method, pattern, handle in self._routes:
             params = _match(pattern, parts)
             if params is None:
                 continue
-            known = True
+            path_known = True
             if method == request.method:
                 return handle(Request(request.method, request.path, request.body, request.headers, params))
-        return self._missing(known)
+        return self._missing(path_known)
 
 
 def _match(pattern: List[str], parts: List[str]) -> Optional[Tuple[str, ...]]:
     if len(pattern) != len(parts):
         return None
     params: List[str] = []
-    for expected, found in zip(pattern, parts):
+    for expected, part in zip(pattern, parts):
         if expected.startswith(":"):
-            params.append(urllib.parse.unquote(found))
-        elif expected != found:
+            params.append(urllib.parse.unquote(part))
+        elif expected != part:
             return None
     return tuple(params)
 
@@ -203,15 +203,15 @@ class _Handler(socketserver.BaseRequestHandler):
             return False
         method, path, version = words
         headers = read_headers(stream)
-        wish = headers.get("connection", "").lower()
-        stays = wish != "close" if version == "HTTP/1.1" else wish == "keep-alive"
+        connection_header = headers.get("connection", "").lower()
+        keep_alive = connection_header != "close" if version == "HTTP/1.1" else connection_header == "keep-alive"
         if headers.get("expect", "").lower() == "100-continue":
             self.request.sendall(b"HTTP/1.1 100 Continue\r\n\r\n")
         body = stream.read(int(headers.get("content-length") or 0))
         response = self.handle_request(Request(method, path.split("?", 1)[0], body, headers))
-        stays = stays and not response.close
-        self._send(response, stays)
-        return stays
+        keep_alive = keep_alive and not response.close
+        self._send(response, keep_alive)
+        return keep_alive
 
     def _send(self, response: Response, stays: bool) -> None:
         head = "HTTP/1.1 %d %s\r\nContent-Type: %s\r\nContent-Length: %d\r\n%s\r\n" % (
@@ -235,7 +235,7 @@ class Server(socketserver.TCPServer):
 
     allow_reuse_address = True
     request_queue_size = 128
-    # Maximum number of threads that wait for a connection. Other threads end after serving theirs.
+    # Maximum number of threads that wait for a connection. Any further thread ends after serving its connection.
     spare = 8
 
     def __init__(self, *arguments: Any) -> None:

@@ -43,19 +43,19 @@ def encode(fields: Dict[int, Field]) -> bytes:
 
 def decode(data: bytes) -> Dict[int, Field]:
     """Decode a message. Raises ValueError."""
-    found: Dict[int, Field] = {}
+    fields: Dict[int, Field] = {}
     at = 0
     try:
         while at < len(data):
             tag, at = _read_varint(data, at)
             value, at = _read_varint(data, at)
             if tag & 7 == VARINT:
-                found[tag >> 3] = value
+                fields[tag >> 3] = value
             elif tag & 7 == BYTES:
-                found[tag >> 3] = data[at : at + value].decode()
+                fields[tag >> 3] = data[at : at + value].decode()
                 at += value
             else:
                 raise ValueError("field %d has wire type %d" % (tag >> 3, tag & 7))
     except IndexError:
         raise ValueError("the message ends too early") from None
-    return found
+    return fields

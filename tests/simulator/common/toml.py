@@ -188,13 +188,13 @@ def loads(text: str) -> Dict[str, Any]:
     reader = _Reader(text)
     root: Dict[str, Any] = {}
     table = root
-    seen: List[Tuple[str, ...]] = []
+    table_paths: List[Tuple[str, ...]] = []
     while True:
         reader.blanks(newlines=True)
         if reader.at >= len(reader.text):
             return root
         if reader.peek() == "[":
-            table = reader.header(root, seen)
+            table = reader.header(root, table_paths)
         else:
             reader.assignment(table)
         reader.end_of_line()

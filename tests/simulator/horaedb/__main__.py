@@ -76,7 +76,7 @@ def main() -> None:
 
 
 def version_text() -> str:
-    said = (
+    fields = (
         ("Version", VERSION),
         ("Git commit", "0" * 7),
         ("Git branch", flavour.BRANCH),
@@ -85,7 +85,7 @@ def version_text() -> str:
         ("Target", "x86_64-unknown-linux-gnu"),
         ("Build date", "1980-01-01"),
     )
-    return "".join("\n%s: %s" % entry for entry in said)
+    return "".join("\n%s: %s" % entry for entry in fields)
 
 
 def run(config: Config) -> None:
@@ -129,18 +129,18 @@ def join_meta(config: Config) -> MetaClient:
     except MetaError as error:
         cause = 'FailConnect { addr: "%s", source: tonic::transport::Error(Transport, %s), backtrace: Backtrace( ) }' % (address, error)
         panic("fail to build meta client: %s" % cause, "src/horaedb/src/setup.rs:304")
-    for missing, refused in (
+    for message, invalid in (
         ("root_path is required to start with /", not str(config["cluster_deployment.etcd_client.root_path"]).startswith("/")),
         ("cluster_name is required non-empty", not cluster),
     ):
-        if refused:
-            cause = 'InvalidArguments { msg: "%s", backtrace: Backtrace( ) }' % missing
+        if invalid:
+            cause = 'InvalidArguments { msg: "%s", backtrace: Backtrace( ) }' % message
             panic("called `Result::unwrap()` on an `Err` value: %s" % cause, "src/horaedb/src/setup.rs:316")
     return client
 
 
 def create_default_schema(meta: MetaClient) -> None:
-    """Create the default schema. As in the real daemon, the error for an unknown cluster mentions neither its name nor that the cluster is the problem."""
+    """Create the default schema. As in the real daemon, the error for an unknown cluster neither names the cluster nor identifies it as the cause."""
     try:
         meta.ask("schema", {"name": "public"})
     except BadResponse as error:
@@ -248,14 +248,14 @@ def join_cluster(config: Config, shards: ShardSet, meta: MetaClient, etcd: Etcd)
 def heartbeats(node: str, shards: ShardSet, meta: MetaClient, lease: float) -> None:
     while True:
         pause = lease * 2 / 3
-        told = shards.statuses()
-        shown = ", ".join("ShardInfo { id: %s, role: Leader, version: 0, status: %s }" % entry for entry in told.items())
-        log.info("Node heartbeat to meta, shard infos:[%s]" % shown, "src/cluster/src/cluster_impl.rs:130")
+        statuses = shards.statuses()
+        shard_infos = ", ".join("ShardInfo { id: %s, role: Leader, version: 0, status: %s }" % entry for entry in statuses.items())
+        log.info("Node heartbeat to meta, shard infos:[%s]" % shard_infos, "src/cluster/src/cluster_impl.rs:130")
         log.info(
             'Meta client try to send heartbeat req:NodeHeartbeatRequest { endpoint: "%s" }' % node, "src/meta_client/src/meta_impl.rs:249"
         )
         try:
-            meta.ask("heartbeat", {"node": node, "shards": told})
+            meta.ask("heartbeat", {"node": node, "shards": statuses})
             log.info(
                 "Meta client finish sending heartbeat, resp:NodeHeartbeatResponse { header: Some(ResponseHeader { code: 0 }) }",
                 "src/meta_client/src/meta_impl.rs:261",

@@ -44,8 +44,8 @@ class Config:
 
     def printed(self, many_lines: bool = False) -> str:
         """Return the configuration as it appears in the log."""
-        shown = rust.value_of(self.tree)
-        return rust.on_many_lines(shown) if many_lines else rust.on_one_line(shown)
+        value = rust.value_of(self.tree)
+        return rust.on_many_lines(value) if many_lines else rust.on_one_line(value)
 
     def cluster_printed(self) -> str:
         """Return the cluster settings as they appear in the log, separately from the rest."""
@@ -71,8 +71,8 @@ def load(path: str, environment: Mapping[str, str] = os.environ) -> Config:
         os_error = 'Os { code: %d, kind: NotFound, message: "%s" }' % (error.errno or 0, error.strerror)
         raise ConfigError("OpenFile { path: %s, source: %s, backtrace: Backtrace( ) }" % (quoted(path), os_error)) from error
     try:
-        given = toml.loads(text)
-        tree = _complete(given)
+        file_values = toml.loads(text)
+        tree = _complete(file_values)
     except (toml.TomlError, ConfigError) as error:
         # The error contains the whole file, including secrets.
         inner = "TomlError { message: %s, original: Some(%s), keys: [], span: None }" % (quoted(str(error)), quoted(text))
@@ -138,25 +138,25 @@ def _choose(parent: Dict[str, Any], name: str, given: Dict[str, Any], variants: 
 
 
 def _merge(shape: Dict[str, Any], given: Dict[str, Any], path: str) -> None:
-    where = path.rstrip(".")
-    if where in ALL_FIELDS_REQUIRED:
+    table_path = path.rstrip(".")
+    if table_path in ALL_FIELDS_REQUIRED:
         for key in shape:
             if key not in given:
-                raise ConfigError("missing field `%s` for key `%s`" % (key, where))
+                raise ConfigError("missing field `%s` for key `%s`" % (key, table_path))
     for key, value in given.items():
-        here = path + key
+        key_path = path + key
         if key not in shape:
-            if here in OPTIONAL and _fits(value, OPTIONAL[here]):
+            if key_path in OPTIONAL and _fits(value, OPTIONAL[key_path]):
                 shape[key] = value
             continue
         default = shape[key]
         if isinstance(default, dict) and isinstance(value, dict):
             if default:
-                _merge(default, value, here + ".")
+                _merge(default, value, key_path + ".")
             else:
                 shape[key] = value
         else:
-            _check(default, value, here)
+            _check(default, value, key_path)
             shape[key] = value
 
 

@@ -222,8 +222,8 @@ class Engine:
 
 def _request(statement: Create) -> str:
     options = ", ".join("%s: %s" % (json.dumps(name), json.dumps(value)) for name, value in statement.schema.options)
-    words = json.dumps(statement.if_not_exists)
-    return CREATE_REQUEST % (json.dumps(statement.table), json.dumps(statement.engine), words, options)
+    if_not_exists = json.dumps(statement.if_not_exists)
+    return CREATE_REQUEST % (json.dumps(statement.table), json.dumps(statement.engine), if_not_exists, options)
 
 
 def _is_loopback(host: str) -> bool:

@@ -1,6 +1,6 @@
 """Shard locks: keys in etcd, each with its own lease, which remain when the process ends.
 After a lock is granted, or after a failed renewal, the next renewal is made when a quarter of the TTL is left. If it fails, the lock is given up.
-After a successful renewal, the next one follows after a third of the TTL, through the same member. If that member has restarted meanwhile, the renewal fails.
+After a successful renewal, the next one follows after a third of the TTL, through the same member. If that member has restarted since, the renewal fails.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class CloseFailed(Exception):
 
 @dataclass
 class Held:
-    """Computes when a lock must be renewed and when it is lost. `ttl` is the current process's, even if a previous process created the lease."""
+    """Computes when a lock must be renewed and when it is lost. `ttl` is this process's setting, even if a previous process created the lease."""
 
     lease: int
     ttl: float
@@ -110,34 +110,34 @@ class ShardLocks:
         if held.too_late(now):
             # The real daemon's callback for expiring locks tries to close the shard, which isn't open yet.
             self._panic(PANIC % (shard, NOT_OPEN % shard))
-        told = "Next keepalive will be schedule after %.8fs, shard_id:%d, lease_id:%d, keepalive_cost:%gs, duration_until_expired:%.8fs"
-        log.info(told % (held.last_try - now, shard, held.lease, held.cost, held.expires - now), SOURCE % 689)
+        template = "Next keepalive will be schedule after %.8fs, shard_id:%d, lease_id:%d, keepalive_cost:%gs, duration_until_expired:%.8fs"
+        log.info(template % (held.last_try - now, shard, held.lease, held.cost, held.expires - now), SOURCE % 689)
         with self._lock:
             self._held[shard] = held
 
     def _granted(self, shard: int) -> Held:
-        asked = time.monotonic()
+        requested_at = time.monotonic()
         lease = self._etcd.grant(self._ttl)
         if not self._etcd.create(self._key(shard), self._value, lease):
             # Like the real daemon, this doesn't revoke the unused lease.
             raise LockHeld("Failed to execute txn of create lock, shard_id:%d" % shard)
-        return Held(lease, self._ttl, asked + self._ttl)
+        return Held(lease, self._ttl, requested_at + self._ttl)
 
     def _reacquired(self, shard: int) -> Optional[Held]:
         """Return the lock of this node's previous process with its remaining lease, or None."""
-        found = self._etcd.get(self._key(shard))
-        if found is None or not found.lease or found.raw != self._value:
+        entry = self._etcd.get(self._key(shard))
+        if entry is None or not entry.lease or entry.raw != self._value:
             return None
         now = time.monotonic()
-        life = self._etcd.post("/v3/lease/timetolive", {"ID": str(found.lease)})
-        remaining = float(life.get("TTL", 0))
+        lease_info = self._etcd.post("/v3/lease/timetolive", {"ID": str(entry.lease)})
+        remaining = float(lease_info.get("TTL", 0))
         if remaining == 0:
             return None
         log.info("Shard lock is acquired fast, shard_id:%d" % shard, SOURCE % 515)
-        return Held(found.lease, self._ttl, now + remaining)
+        return Held(entry.lease, self._ttl, now + remaining)
 
     def release(self, shard: int) -> None:
-        """Release the lock of a shard. Raises Unreachable, EtcdError; this process then no longer has the lock either."""
+        """Release the lock of a shard. Raises Unreachable, EtcdError; the process gives up the lock even then."""
         with self._lock:
             held = self._held.pop(shard, None)
         if held:
@@ -160,8 +160,8 @@ class ShardLocks:
                 self._renew(shard, lock)
             if not lock.lost(time.monotonic()):
                 return
-        about = "shard_id:%d, lease_id:%d" % (shard, lock.lease)
-        log.warn("The lease is about to expire, and trigger the on_lock_expire callback, %s" % about, SOURCE % 706)
+        ids = "shard_id:%d, lease_id:%d" % (shard, lock.lease)
+        log.warn("The lease is about to expire, and trigger the on_lock_expire callback, %s" % ids, SOURCE % 706)
         log.warn(
             "Shard lock is released, try to close the tables and shard, shard_id:%d" % shard,
             "src/server/src/grpc/meta_event_service/mod.rs:308",

@@ -27,7 +27,7 @@ class BadResponse(MetaError):
 
 
 class AddressChoice:
-    """Selects one of a name's addresses, and changes it only after it has failed for a long time."""
+    """Selects one address of a host name, and switches to the next address only after prolonged failures."""
 
     def __init__(self) -> None:
         self._current = 0
@@ -88,10 +88,10 @@ class MetaClient:
 
     def _address(self) -> str:
         try:
-            found = socket.getaddrinfo(self._host, self._port, socket.AF_INET, socket.SOCK_STREAM)
+            addresses = socket.getaddrinfo(self._host, self._port, socket.AF_INET, socket.SOCK_STREAM)
         except OSError as error:
             raise MetaError("failed to resolve %s: %s" % (self._host, error)) from error
-        return self._choice.of([str(info[4][0]) for info in found])
+        return self._choice.of([str(info[4][0]) for info in addresses])
 
 
 def _status(error: Unreachable) -> str:
@@ -99,5 +99,5 @@ def _status(error: Unreachable) -> str:
     cause = error.__cause__
     if isinstance(cause, TimeoutError):
         return 'status: Cancelled, message: "Timeout expired", details: [], metadata: MetadataMap { headers: {} }'
-    number, words = (cause.errno, cause.strerror) if isinstance(cause, OSError) and cause.errno else (104, "Connection reset by peer")
-    return 'status: Unavailable, message: "error trying to connect: tcp connect error: %s (os error %d)"' % (words, number)
+    number, reason = (cause.errno, cause.strerror) if isinstance(cause, OSError) and cause.errno else (104, "Connection reset by peer")
+    return 'status: Unavailable, message: "error trying to connect: tcp connect error: %s (os error %d)"' % (reason, number)

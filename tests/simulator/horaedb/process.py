@@ -1,4 +1,4 @@
-"""The end of a horaedb-server process."""
+"""Panics and shutdown of a horaedb-server process."""
 
 from __future__ import annotations
 
@@ -47,11 +47,11 @@ def wait_for_signals() -> NoReturn:
     """Wait until a signal handler ends the process. pause() isn't enough: handlers run in the main thread, but any thread may receive the signal.
     On busy processors, 60 of 150 processes with many short-lived threads never ended.
     """
-    told, tells = socket.socketpair()
-    tells.setblocking(False)
-    signal.set_wakeup_fd(tells.fileno(), warn_on_full_buffer=False)
+    reader, writer = socket.socketpair()
+    writer.setblocking(False)
+    signal.set_wakeup_fd(writer.fileno(), warn_on_full_buffer=False)
     while True:
-        told.recv(1)
+        reader.recv(1)
 
 
 def races_at_shutdown(seed: Optional[str]) -> bool:

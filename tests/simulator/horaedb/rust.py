@@ -62,9 +62,9 @@ STRUCTS = {
     "analytic.wal.meta_namespace": "KafkaWalConfig",
     "analytic.wal.obkv": "ObkvConfig",
 }
-# By the last part of the path.
+# Struct names, looked up by the last part of the path.
 COMMON = {"compression": "CompressOptions", "timeout": "TimeoutOptions", "http": "HttpOptions"}
-# These have a default, but their type is Option.
+# These keys have a default, but their type is Option.
 SOMETIMES = {"server.hotspot.query_cap", "server.hotspot.write_cap", "analytic.sst_meta_cache_cap", "analytic.sst_data_cache_cap"}
 ENUMS = {
     "update_mode",
@@ -137,17 +137,17 @@ def cluster_of(tree: Mapping[str, Any]) -> Value:
 
 
 def _fields(tree: Mapping[str, Any], inner: str) -> Tuple[Tuple[str, Value], ...]:
-    found: Dict[str, Value] = {}
+    fields: Dict[str, Value] = {}
     for key, value in tree.items():
-        seen = value_of(value, inner + key)
-        found[key] = Wrapped("Some", seen) if inner + key in OPTIONAL or inner + key in SOMETIMES else seen
+        field_value = value_of(value, inner + key)
+        fields[key] = Wrapped("Some", field_value) if inner + key in OPTIONAL or inner + key in SOMETIMES else field_value
     for optional in OPTIONAL:
         parent, _, key = optional.rpartition(".")
-        if parent + "." == inner and key not in found:
-            found[key] = "None" if OPTIONAL[optional] is not list else "[]"
+        if parent + "." == inner and key not in fields:
+            fields[key] = "None" if OPTIONAL[optional] is not list else "[]"
     if not inner:
-        found.setdefault("cluster_deployment", "None")
-    return tuple(found.items())
+        fields.setdefault("cluster_deployment", "None")
+    return tuple(fields.items())
 
 
 def on_one_line(value: Value) -> str:

@@ -23,7 +23,7 @@ OPENING, READY = "Opening", "Ready"
 OPEN_TIME = 0.15
 # Seconds between the flush and the removal of a shard that HoraeMeta takes away. Like the real daemon, it still accepts rows then.
 CLOSE_TIME = 0.8
-# The share of locks that expired and couldn't be revoked which causes a panic. On three real nodes, none to one panic per node was seen.
+# The probability of a panic if an expired lock can't be revoked. Measured on three real nodes: zero or one panic per node.
 HEARD_OF = 0.1
 
 
@@ -73,7 +73,7 @@ class ShardSet:
         self._locks: Locks = NoLocks()
         self._shards: Dict[int, Shard] = {}
         self._lock = threading.Lock()
-        # Shards that this process has given away. It keeps their logs open as they were, so nothing is replayed when a shard returns.
+        # Shards that this process has handed over. It keeps their logs open in the old state, so nothing is replayed when a shard returns.
         self._given_away: Set[int] = set()
 
     def use_locks(self, locks: Locks) -> None:
@@ -156,8 +156,8 @@ class ShardSet:
         self._expect(shard, version)
         try:
             options = {**self._table_options, **schema.get("options", {})}
-            whole = Schema.from_json(dict(schema, options=options))
-            shard.tables[name] = Table.create(number, table, name, whole, self._wal, self._store)
+            full_schema = Schema.from_json(dict(schema, options=options))
+            shard.tables[name] = Table.create(number, table, name, full_schema, self._wal, self._store)
         except (OSError, Unreachable, EtcdError) as error:
             raise ShardError("failed to create table %s: %s" % (name, error)) from error
         shard.listed.append((table, name))
@@ -175,12 +175,12 @@ class ShardSet:
 
     @staticmethod
     def _expect(shard: Shard, version: int) -> None:
-        """Check the shard's version. `version` is the one after the change, or 0 without HoraeMeta.
-        After restored metadata or an interrupted CREATE, the versions of both sides differ until the node's restart.
+        """Check the shard's version. `version` is the version after the change, or 0 without HoraeMeta.
+        After a metadata restore or an interrupted CREATE, HoraeMeta and the node have different versions until the node restarts.
         """
         if version not in (0, shard.version + 1):
-            told = "ShardInfo { id: %d, role: Leader, version: %d, status: Ready }" % (shard.id, shard.version)
-            raise ShardError("Shard version mismatch, shard_info:%s, expect version:%d." % (told, version - 1))
+            shard_info = "ShardInfo { id: %d, role: Leader, version: %d, status: Ready }" % (shard.id, shard.version)
+            raise ShardError("Shard version mismatch, shard_info:%s, expect version:%d." % (shard_info, version - 1))
 
     def _ready(self, number: int) -> Shard:
         with self._lock:
@@ -203,8 +203,8 @@ class ShardSet:
         return None
 
     def tables(self) -> List[Table]:
-        found = [table for shard in self._all() if shard.status == READY for table in shard.tables.values()]
-        return sorted(found, key=lambda table: table.name)
+        ready_tables = [table for shard in self._all() if shard.status == READY for table in shard.tables.values()]
+        return sorted(ready_tables, key=lambda table: table.name)
 
     def statuses(self) -> Dict[str, str]:
         return {str(shard.id): shard.status for shard in self._all()}

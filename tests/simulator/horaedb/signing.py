@@ -24,5 +24,10 @@ def s3_headers(method: str, url: str, body: bytes, settings: Mapping[str, Any], 
     key = f"AWS4{settings['key_secret']}".encode()
     for word in (*scope.split("/"), signature):
         key = hmac.new(key, word.encode(), hashlib.sha256).digest()
-    said = f"Credential={settings['key_id']}/{scope}, SignedHeaders={SIGNED}, Signature={key.hex()}"
-    return {"Host": parts.netloc, "x-amz-content-sha256": digest, "x-amz-date": moment, "Authorization": f"AWS4-HMAC-SHA256 {said}"}
+    authorization = f"Credential={settings['key_id']}/{scope}, SignedHeaders={SIGNED}, Signature={key.hex()}"
+    return {
+        "Host": parts.netloc,
+        "x-amz-content-sha256": digest,
+        "x-amz-date": moment,
+        "Authorization": f"AWS4-HMAC-SHA256 {authorization}",
+    }

@@ -143,11 +143,11 @@ class _Parser:
 
     def listed(self, one: Callable[[], Any]) -> List[Any]:
         self.expect("(")
-        found = [one()]
+        items = [one()]
         while self.accept(","):
-            found.append(one())
+            items.append(one())
         self.expect(")")
-        return found
+        return items
 
     def statement(self) -> Statement:
         starts: List[Tuple[Tuple[str, ...], Callable[[], Statement]]] = [
@@ -164,11 +164,11 @@ class _Parser:
         ]
         for words, parse in starts:
             if self.accept(*words):
-                found = parse()
+                statement = parse()
                 self.accept(";")
                 if self.peek() != "EOF":
                     raise SqlError("Expected end of statement, found: %s" % self.peek())
-                return found
+                return statement
         raise SqlError("Expected an SQL statement, found: %s" % self.peek())
 
     def create(self) -> Create:

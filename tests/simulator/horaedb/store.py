@@ -52,7 +52,7 @@ class LocalStore:
 
 
 class BucketStore:
-    """S3 in path style with signatures, or OSS without. The default scheme is https, which no test server supports, so it fails as in the real daemon."""
+    """Signed path-style S3, or unsigned OSS. The default scheme is https, which no test server supports, so it fails as in the real daemon."""
 
     def __init__(self, settings: Dict[str, Any], timeout: float) -> None:
         self._settings = settings

@@ -72,13 +72,13 @@ class Schema:
 
     def row(self, names: Sequence[str], values: Sequence[Any]) -> Dict[str, Any]:
         """Build a row. Raises TableError."""
-        given = dict(zip(names, values))
-        for name in given:
+        values_by_name = dict(zip(names, values))
+        for name in values_by_name:
             if all(name != column.name for column in self.columns):
                 raise TableError("Column not found, name:%s" % name)
         row: Dict[str, Any] = {}
         for column in self.columns:
-            value = given.get(column.name)
+            value = values_by_name.get(column.name)
             if value is None and (not column.nullable or column.name == self.timestamp):
                 raise TableError("Column not null, name:%s" % column.name)
             row[column.name] = float(value) if column.type in ("double", "float") and value is not None else value
@@ -138,10 +138,10 @@ class Table:
 
     def _read_files(self) -> None:
         for file in range(1, self._files + 1):
-            found = self._store.get(sst_path(self.number, file))
-            if found is None:
+            content = self._store.get(sst_path(self.number, file))
+            if content is None:
                 raise StoreError("Object at location %s not found" % sst_path(self.number, file))
-            for row in json.loads(found):
+            for row in json.loads(content):
                 self._rows[self._key_of(row)] = row
 
     def _replay(self) -> None:
@@ -160,7 +160,7 @@ class Table:
 
     def insert(self, names: Sequence[str], values: Sequence[Sequence[Any]]) -> int:
         """Insert rows. Raises TableError, and OSError if the disk is full."""
-        rows = [self.schema.row(names, one) for one in values]
+        rows = [self.schema.row(names, row_values) for row_values in values]
         with self._lock:
             self._wal.append(self.shard, self.number, json.dumps(rows))
             for row in rows:

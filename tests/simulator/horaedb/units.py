@@ -19,7 +19,7 @@ def seconds(duration: str) -> float:
 
 def size(text: str) -> int:
     """Return the size in bytes. Raises ValueError."""
-    found = SIZE.fullmatch(text)
-    if not found:
+    match = SIZE.fullmatch(text)
+    if not match:
         raise ValueError("not a size: %s" % text)
-    return int(found.group(1)) << (10 * (" KMGTP".index(found.group(2)) if found.group(2) else 0))
+    return int(match.group(1)) << (10 * (" KMGTP".index(match.group(2)) if match.group(2) else 0))

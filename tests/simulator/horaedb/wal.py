@@ -122,12 +122,12 @@ class SharedWal:
         self._etcd.txn([put(self._manifest(shard, table), manifest)])
 
     def manifest(self, shard: int, table: int) -> Optional[str]:
-        found = self._etcd.get(self._manifest(shard, table))
-        return found.value if found else None
+        entry = self._etcd.get(self._manifest(shard, table))
+        return entry.value if entry else None
 
     def tables(self) -> List[Tuple[int, int]]:
-        found = [kv.key.split("/") for kv in self._etcd.range(self.PREFIX + "/manifest_", prefix=True)]
-        return [(int(parts[-2].split("_")[1]), int(parts[-1])) for parts in found]
+        split_keys = [kv.key.split("/") for kv in self._etcd.range(self.PREFIX + "/manifest_", prefix=True)]
+        return [(int(parts[-2].split("_")[1]), int(parts[-1])) for parts in split_keys]
 
     def append(self, shard: int, table: int, record: str) -> None:
         with self._lock:

@@ -45,8 +45,8 @@ def parse(request: Request, expected: type = dict, go_type: str = "") -> Any:
     except ValueError:
         raise ApiError(400, "parse request params", "unexpected EOF" if request.body else "EOF") from None
     if not isinstance(data, expected):
-        found = GO_TYPES.get(type(data), "null")
-        raise ApiError(400, "parse request params", "json: cannot unmarshal %s into Go value of type %s" % (found, go_type))
+        actual_type = GO_TYPES.get(type(data), "null")
+        raise ApiError(400, "parse request params", "json: cannot unmarshal %s into Go value of type %s" % (actual_type, go_type))
     if isinstance(data, dict):
         # Go ignores the case of field names: the captured requests use both ClusterName and clusterName.
         return {name.lower(): value for name, value in data.items()}
@@ -78,7 +78,7 @@ class Api:
         self.local("PUT", "/debug/simulator/hang_next_transfer", self._hang_next_transfer)
         self.local("PUT", "/debug/simulator/miss_view", self._miss_view)
         self.local("GET", "/debug/pprof/goroutine", self._goroutines)
-        led: List[Tuple[str, str, Callable[[Request], Response]]] = [
+        leader_routes: List[Tuple[str, str, Callable[[Request], Response]]] = [
             ("GET", "/api/v1/clusters", lambda _: success([c.model.info.to_json() for c in self._manager.all()])),
             ("POST", "/api/v1/clusters", self._create_cluster),
             ("PUT", "/api/v1/clusters/:name", self._update_cluster),
@@ -99,7 +99,7 @@ class Api:
             ("GET", "/debug/clusters/:name/enableSchedule", self._get_schedule),
             ("PUT", "/debug/clusters/:name/enableSchedule", self._put_schedule),
         ]
-        for method, pattern, handle in led:
+        for method, pattern, handle in leader_routes:
             self.routes.add(method, pattern, self._on_leader(handle))
 
     def local(self, method: str, pattern: str, handle: Callable[[Request], Response]) -> None:
@@ -159,7 +159,7 @@ class Api:
         return cluster
 
     def _found_for(self, what: str, name: str) -> Cluster:
-        """Return the cluster, for requests that report an unknown cluster with another text."""
+        """Return the cluster, for requests that report an unknown cluster with a different error message."""
         cluster = self._manager.get(name)
         if cluster is None:
             message = "get cluster: (#404)cluster not found, cause:cluster name:%s" % name
@@ -207,19 +207,19 @@ class Api:
 
     def _drop_node_shards(self, request: Request) -> Response:
         body = parse(request)
-        gone = self._found(str(body.get("clustername", ""))).unmap(body.get("shardids") or [])
-        return success([shard_node(shard, node) for shard, node in gone])
+        removed = self._found(str(body.get("clustername", ""))).unmap(body.get("shardids") or [])
+        return success([shard_node(shard, node) for shard, node in removed])
 
     def _shard_tables(self, request: Request) -> Response:
         body = parse(request)
         cluster = self._manager.get(str(body.get("clustername", "")))
         if cluster is None:
             raise ApiError(400, "parse request params", "(#404)cluster not found, cause:<nil>")
-        asked = body.get("shardids") or []
+        shard_ids = body.get("shardids") or []
         total = cluster.model.info.shard_total
         tables = {}
         # The real daemon preallocates the list of IDs and then appends to it, so the answer always includes shard 0.
-        for shard in sorted({0, *(s for s in asked if 0 <= s < total)}) if asked else range(total):
+        for shard in sorted({0, *(s for s in shard_ids if 0 <= s < total)}) if shard_ids else range(total):
             info = shard_info(shard, cluster.shard_versions.get(shard, 0))
             tables[str(shard)] = {"Shard": info, "Tables": [table.to_json() for table in cluster.tables_of(shard)]}
         return success(tables)
@@ -319,13 +319,13 @@ class Api:
 
     def _put_schedule(self, request: Request) -> Response:
         self._named(request)
-        wanted = parse(request).get("enable", False)
-        if not isinstance(wanted, bool):
-            kind = GO_TYPES.get(type(wanted), "null")
+        enable = parse(request).get("enable", False)
+        if not isinstance(enable, bool):
+            kind = GO_TYPES.get(type(enable), "null")
             message = "json: cannot unmarshal %s into Go struct field UpdateEnableScheduleRequest.enable of type bool" % kind
             raise ApiError(400, "parse request params", message)
-        self._schedule(request, "update").frozen = wanted
-        return success(wanted)
+        self._schedule(request, "update").frozen = enable
+        return success(enable)
 
 
 def route_entry(cluster: Cluster, name: str, schema: str) -> Optional[Dict[str, Any]]:

@@ -74,7 +74,7 @@ class Cluster:
             self.model.view = view
 
     def miss_view(self) -> None:
-        """Write a change of the shard map without reading it back, as when the requesting data node times out meanwhile."""
+        """Write a change of the shard map without reading it back, as if the requesting data node had timed out during the write."""
         with self._lock:
             self._store.save_view(self.model.info.id, self.model.view.changed(self.model.view.entries), self.model.view)
 
@@ -105,12 +105,12 @@ class Cluster:
         held: Dict[int, str] = {}
 
         def look() -> None:
-            now = self._store.shard_locks(self.name)
-            gone = {(shard, node) for shard, node in held.items() if now.get(shard) != node}
+            current_locks = self._store.shard_locks(self.name)
+            lost_locks = {(shard, node) for shard, node in held.items() if current_locks.get(shard) != node}
             held.clear()
-            held.update(now)
+            held.update(current_locks)
             with self._lock:
-                self._save(self.model.without(gone))
+                self._save(self.model.without(lost_locks))
 
         return look
 
@@ -128,9 +128,9 @@ class Cluster:
 
     def unmap(self, shards: Sequence[int]) -> List[Tuple[int, str]]:
         with self._lock:
-            gone = [entry for entry in self.model.view.entries if entry[0] in shards]
-            self._save(self.model.without(set(gone)))
-            return gone
+            removed = [entry for entry in self.model.view.entries if entry[0] in shards]
+            self._save(self.model.without(set(removed)))
+            return removed
 
     def update(self, topology_type: str, batch_size: int) -> None:
         with self._lock:

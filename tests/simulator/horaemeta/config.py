@@ -140,7 +140,7 @@ def _from_file(path: str) -> Dict[str, Any]:
     except ValueError as error:
         golang.log_failure("err", "config/config.go:389", "toml: %s" % error)
         raise ConfigError("%s: toml: %s" % (UNREADABLE % path, error)) from error
-    found = {}
+    values = {}
     for name, key in KEYS.items():
         table: Any = tree
         for part in name.split("."):
@@ -149,8 +149,8 @@ def _from_file(path: str) -> Dict[str, Any]:
             continue
         if type(table) is not type(key.default):
             raise ConfigError("%s: toml: cannot decode TOML %s into key %s" % (UNREADABLE % path, type(table).__name__, name))
-        found[name] = table
-    return found
+        values[name] = table
+    return values
 
 
 def _from_environment(key: Key, text: str) -> Union[str, int, bool]:

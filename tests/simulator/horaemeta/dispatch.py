@@ -19,8 +19,7 @@ class DispatchError(Exception):
 class BackOff:
     """Computes when a failed connection is tried again.
     The pauses grow with the time since the first failure, even without requests: a node that was contacted while it was dead stays unreachable for a while
-    after
-    its return.
+    after it returns.
     """
 
     def __init__(self) -> None:

@@ -20,7 +20,7 @@ from horaemeta.config import Config
 
 # etcd commits its database every 100 ms. A copy made after a stop must be complete.
 BACKEND_COMMIT = 0.15
-# Version 3.3 has another path for its JSON gateway, and no learners.
+# Version 3.3 has a different path for its JSON gateway, and no learners.
 OLDEST = (3, 4)
 
 
@@ -37,18 +37,18 @@ class Panicked(Exception):
 
 
 def find_etcd() -> str:
-    wanted = os.environ.get("HORAE_SIM_ETCD") or shutil.which("etcd") or "/usr/bin/etcd"
-    if not os.access(wanted, os.X_OK):
-        raise StartFailed("the simulator needs a real etcd: %s is not executable; install etcd-server or set HORAE_SIM_ETCD" % wanted)
-    told = subprocess.run(
-        [wanted, "--version"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, timeout=10
+    binary = os.environ.get("HORAE_SIM_ETCD") or shutil.which("etcd") or "/usr/bin/etcd"
+    if not os.access(binary, os.X_OK):
+        raise StartFailed("the simulator needs a real etcd: %s is not executable; install etcd-server or set HORAE_SIM_ETCD" % binary)
+    output = subprocess.run(
+        [binary, "--version"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, timeout=10
     ).stdout
-    version = re.search(r"etcd Version: (\d+)\.(\d+)", told)
+    version = re.search(r"etcd Version: (\d+)\.(\d+)", output)
     if not version:
-        raise StartFailed("%s does not run: %s" % (wanted, told.strip()))
+        raise StartFailed("%s does not run: %s" % (binary, output.strip()))
     if (int(version.group(1)), int(version.group(2))) < OLDEST:
-        raise StartFailed("%s is too old: %s; the simulator needs 3.4 or newer, set HORAE_SIM_ETCD" % (wanted, version.group()))
-    return wanted
+        raise StartFailed("%s is too old: %s; the simulator needs 3.4 or newer, set HORAE_SIM_ETCD" % (binary, version.group()))
+    return binary
 
 
 def free_port() -> int:
@@ -120,12 +120,12 @@ class EtcdProcess:
     def _last_words(self, since: int) -> Exception:
         with open(self._log, "rb") as stream:
             stream.seek(since)
-            said = stream.read().decode(errors="replace")
-        _, panicked, rest = ("\n" + said).partition("\npanic: ")
+            output = stream.read().decode(errors="replace")
+        _, panicked, rest = ("\n" + output).partition("\npanic: ")
         if panicked:
             message, _, trace = rest.partition("\n")
             return Panicked(message, trace.rstrip())
-        lines = said.splitlines()
+        lines = output.splitlines()
         fatal = [line for line in lines if any('"level":"%s"' % level in line for level in ("fatal", "error"))]
         return StartFailed("(#500)start embed etcd, cause:" + "\n".join(_message(line) for line in (fatal or lines)[-3:]))
 
@@ -147,7 +147,7 @@ class EtcdProcess:
 
     def stop(self) -> None:
         """Stop etcd: a follower with SIGTERM, a leader with SIGKILL.
-        With SIGTERM a leader would hand over at once, but the end of a real leader causes an election (4-6 s). Without a leader, etcd takes long to stop.
+        With SIGTERM a leader would hand over at once, but stopping a real leader causes an election (4-6 s). Without a leader, etcd is slow to stop.
         """
         if self._process is None or self._process.poll() is not None:
             return

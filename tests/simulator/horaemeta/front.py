@@ -31,7 +31,7 @@ class Front(Server):
 
 
 class _Own:
-    """Serves requests between the simulators, and those that etcd 3.4 answers in another format than the embedded 3.5."""
+    """Serves requests between the simulators, and requests for which etcd 3.4 and the embedded 3.5 use different response formats."""
 
     def __init__(self, etcd_url: str, rpc: Handle) -> None:
         self._etcd_url = etcd_url

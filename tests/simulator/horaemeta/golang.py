@@ -78,7 +78,7 @@ def _goroutine(frames: Sequence[Frame]) -> str:
 
 def goroutines(stuck: bool) -> str:
     """Return the part of /debug/pprof/goroutine?debug=2 that shows where a hung member waits."""
-    listed = "goroutine 1 [chan receive]:" + _goroutine(MAIN) + "\n"
+    traces = "goroutine 1 [chan receive]:" + _goroutine(MAIN) + "\n"
     if stuck:
         writer = (
             ("sync.(*RWMutex).Lock", "/usr/local/go/src/sync/rwmutex.go:155"),
@@ -89,6 +89,6 @@ def goroutines(stuck: bool) -> str:
             GET_CLUSTER,
             method("cluster", "managerImpl.RegisterNode", "manager.go:364"),
         )
-        listed += "\ngoroutine 93 [sync.RWMutex.Lock]:" + _goroutine(writer) + "\n"
-        listed += "\ngoroutine 214 [sync.RWMutex.RLock]:" + _goroutine(reader) + "\n"
-    return listed
+        traces += "\ngoroutine 93 [sync.RWMutex.Lock]:" + _goroutine(writer) + "\n"
+        traces += "\ngoroutine 214 [sync.RWMutex.RLock]:" + _goroutine(reader) + "\n"
+    return traces

@@ -59,17 +59,17 @@ class Lease:
 
     def _keep(self) -> None:
         while not self._closed.is_set():
-            asked = time.monotonic()
+            requested_at = time.monotonic()
             try:
-                left = self._etcd.keepalive(self.id)
-                if left <= 0:
+                ttl = self._etcd.keepalive(self.id)
+                if ttl <= 0:
                     log.warn("lease is expired", "member/lease.go:206", **{"lease-id": self.id})
                     self.alive_until = 0.0
                     return
-                self.alive_until = asked + left
+                self.alive_until = requested_at + ttl
             except (Unreachable, EtcdError) as error:
                 log.error("lease keep alive failed", "member/lease.go:202", **{"lease-id": self.id, "error": str(error)})
-                if asked > self.alive_until:
+                if requested_at > self.alive_until:
                     return
             self._closed.wait(self._seconds / 3)
 
@@ -132,18 +132,18 @@ class Leadership:
                 self._stopping.wait(PAUSE)
 
     def _step(self) -> bool:
-        """Do the next step of an election. Return True to wait before the one after it."""
-        found = self._client.get(self._key)
+        """Do the next step of an election. Return True if the caller should pause before the following step."""
+        entry = self._client.get(self._key)
         status = self._etcd.status()
-        if found is None:
+        if entry is None:
             if status.leader != status.member:
                 return True
             self._campaign(status.member)
             return False
-        self.known = leader = Leader.decoded(found)
+        self.known = leader = Leader.decoded(entry)
         log.info("update leader cache", "member/watch_leader.go:172", endpoint=leader.endpoint)
         if leader.id == status.leader:
-            self._wait_for_change(found.create_revision)
+            self._wait_for_change(entry.create_revision)
             return False
         if status.leader == status.member:
             self._etcd.delete(self._key)
@@ -153,10 +153,10 @@ class Leadership:
     def _wait_for_change(self, revision: int) -> None:
         while not self._stopping.wait(WATCH):
             try:
-                found = self._etcd.seen(self._key)
+                entry = self._etcd.seen(self._key)
             except (Unreachable, EtcdError):
                 continue
-            if found is None or found.create_revision != revision:
+            if entry is None or entry.create_revision != revision:
                 log.info("current leader is deleted", "member/member.go:165", **{"leader-key": self._key})
                 return
 

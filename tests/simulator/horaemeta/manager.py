@@ -1,7 +1,7 @@
-"""The clusters of the current leader. They are loaded at its election and discarded at its end.
+"""The clusters of the current leader. They are loaded when it is elected and discarded when it steps down.
 One lock protects them, used as in the real daemon: an election locks it for writing twice, to load the clusters and to create the default one,
 which usually exists. A heartbeat locks it for reading twice, nested. If a heartbeat waits while the clusters are loaded, it gets its first lock when
-loading ends. The second writer then waits for it, and it waits for the second writer: the leader hangs forever (see common/rwlock.py).
+loading ends. The heartbeat and the second writer then wait for each other: the leader hangs forever (see common/rwlock.py).
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from horaemeta.store import Loaded, Store
 # Measured: 13 ms on an empty cluster, 60 to 70 ms with 3,000 tables.
 LOAD_BASE = 0.013
 LOAD_PER_TABLE = 0.000018
-# The knobs HANG (at an election) and HANG_TRANSFER (when a leader steps down): a probability or `next`. HANG can also have this value: it then depends
+# The knobs HANG (at an election) and HANG_TRANSFER (when a leader steps down): a probability or `next`. HANG can also have this value: a hang then depends
 # on the heartbeats, as in the real daemon. By default nothing hangs, because random hangs in every fiftieth election would make tests less reliable.
 AS_IT_COMES = "real"
 PATIENCE = 0.001
@@ -59,29 +59,29 @@ class Manager:
 
     def elected(self, revision: int) -> None:
         """Load the clusters after an election. Panics if etcd fails."""
-        hang, as_it_comes = self._hangs_now()
+        hang, real_timing = self._hangs_now()
         try:
             with self._lock.write():
                 if hang:
                     self._have_a_heartbeat_wait()
                 self._load(revision)
                 self._running = True
-                if not hang and not as_it_comes:
+                if not hang and not real_timing:
                     self._create_default()
-            if hang or as_it_comes:
+            if hang or real_timing:
                 with self._lock.write():
                     self._create_default()
         except (Unreachable, EtcdError) as error:
             self._panic("cluster manager fail to start, err:%s" % error)
 
     def _hangs_now(self) -> Tuple[bool, bool]:
-        asked, self.hang_next_election = self.hang_next_election, False
+        hang_requested, self.hang_next_election = self.hang_next_election, False
         if self._knobs.read("HANG") == AS_IT_COMES:
-            return asked, True
-        return asked or self._knobs.happens("HANG", 0.0), False
+            return hang_requested, True
+        return hang_requested or self._knobs.happens("HANG", 0.0), False
 
     def _have_a_heartbeat_wait(self) -> None:
-        """Start a heartbeat, and return when it waits for the lock, which the caller has."""
+        """Start a heartbeat, and return when it is waiting for the lock that the caller holds."""
         threading.Thread(target=self.register, args=("", "", {}), daemon=True).start()
         while not self._lock.waiting_readers:
             time.sleep(PATIENCE)
@@ -89,10 +89,10 @@ class Manager:
     def _load(self, revision: int) -> None:
         self._store.begin_term(revision)
         dispatcher = Dispatcher(self._clock)
-        found = self._store.load()
-        time.sleep(LOAD_BASE + LOAD_PER_TABLE * sum(len(loaded.tables) for loaded in found))
+        clusters = self._store.load()
+        time.sleep(LOAD_BASE + LOAD_PER_TABLE * sum(len(loaded.tables) for loaded in clusters))
         self._clusters = {}
-        for loaded in found:
+        for loaded in clusters:
             log.info("open cluster successfully", "cluster/manager.go:463", cluster=loaded.info.name)
             self._begin(loaded, dispatcher)
 

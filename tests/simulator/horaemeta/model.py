@@ -1,4 +1,4 @@
-"""A leader's state of one cluster, and its changes by heartbeats and time. No I/O, no clock."""
+"""The leader's state of one cluster, and how heartbeats and time change it. No I/O, no clock."""
 
 from __future__ import annotations
 
@@ -90,10 +90,10 @@ class ClusterModel:
         if previous is not None and set(previous.shards) == set(report.shards):
             return view
         others = [entry for entry in view.entries if entry[1] != report.name]
-        mine = [(shard, report.name) for shard in report.shards]
-        if others + mine == list(view.entries):
+        reported = [(shard, report.name) for shard in report.shards]
+        if others + reported == list(view.entries):
             return view
-        return view.changed(others + mine)
+        return view.changed(others + reported)
 
     def without_expired(self, now: float) -> View:
         """Return the shard map without expired nodes. In a static, stable cluster, the removed shards never return by themselves."""

@@ -41,12 +41,12 @@ class Procedures:
         """Start one procedure for all transfers, except for shards that another procedure is working on."""
         number = self._store.next_id("ProcedureID")
         with self._lock:
-            mine = [t for t in transfers if t.shard not in self._busy]
-            if not mine:
+            accepted = [t for t in transfers if t.shard not in self._busy]
+            if not accepted:
                 return
-            self._busy.update(t.shard for t in mine)
+            self._busy.update(t.shard for t in accepted)
             self._running.append(number)
-        threading.Thread(target=self._run, args=(number, mine), daemon=True).start()
+        threading.Thread(target=self._run, args=(number, accepted), daemon=True).start()
 
     def _run(self, number: int, transfers: List[Transfer]) -> None:
         try:

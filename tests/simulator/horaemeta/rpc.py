@@ -39,7 +39,7 @@ class RpcError(Exception):
 
 class Rpc:
     def __init__(self) -> None:
-        # The port is open before these are set.
+        # The port is open before these attributes are set.
         self._manager: Optional[Manager] = None
         self._leadership: Optional[Leadership] = None
         self._calls: Dict[str, Callable[[Dict[str, Any]], Dict[str, Any]]] = {
@@ -87,8 +87,8 @@ class Rpc:
         assert self._manager is not None
         node, name = str(body["node"]), str(body.get("cluster", ""))
         shards = {int(shard): str(status) for shard, status in body["shards"].items()}
-        heard = "{Node:{Name:%s LastTouchTime:%d State:1} ShardInfos:%s}" % (node, now_ms(), sorted(shards.items()))
-        log.info("[NodeHeartbeat]", "grpc/service.go:101", clusterName=name, name=node, info=heard)
+        node_info = "{Node:{Name:%s LastTouchTime:%d State:1} ShardInfos:%s}" % (node, now_ms(), sorted(shards.items()))
+        log.info("[NodeHeartbeat]", "grpc/service.go:101", clusterName=name, name=node, info=node_info)
         if not self._manager.register(name, node, shards):
             raise RpcError(NOT_FOUND, "grpc heartbeat")
         return {}
@@ -99,8 +99,8 @@ class Rpc:
 
     def _route(self, body: Dict[str, Any]) -> Dict[str, Any]:
         cluster = self._cluster(body, "grpc routeTables")
-        found = {name: route_entry(cluster, name, "public") for name in body["tables"]}
-        return {"nodes": {name: entry["NodeShards"][0]["ShardNode"]["NodeName"] for name, entry in found.items() if entry}}
+        routes = {name: route_entry(cluster, name, "public") for name in body["tables"]}
+        return {"nodes": {name: entry["NodeShards"][0]["ShardNode"]["NodeName"] for name, entry in routes.items() if entry}}
 
     def _create_table(self, body: Dict[str, Any]) -> Dict[str, Any]:
         try:
@@ -110,7 +110,7 @@ class Rpc:
         return {}
 
     def _drop_table(self, body: Dict[str, Any]) -> Dict[str, Any]:
-        """Drop a table. A missing table is no error, because it may have been dropped already."""
+        """Drop a table. A missing table isn't an error, because it may have been dropped already."""
         self._cluster(body, "drop table").drop_table(str(body["name"]))
         return {}
 

@@ -76,8 +76,8 @@ class Store:
         batch = self._ids.setdefault(what, [])
         if not batch:
             key = "%s/%s" % (self.root, what)
-            known = self._etcd.get(key)
-            start = int(known.value) if known else 0
+            counter = self._etcd.get(key)
+            start = int(counter.value) if counter else 0
             self._write([put(key, str(start + self._id_step))])
             batch.extend(range(start, start + self._id_step))
         return batch.pop(0)
@@ -93,8 +93,8 @@ class Store:
         if former is None:
             self._write(writes)
             return
-        same = {"key": b64(key + "latest_version"), "target": "VALUE", "result": "EQUAL", "value": b64("%020d" % former.version)}
-        if not self._etcd.txn(writes, [same]):
+        same_version = {"key": b64(key + "latest_version"), "target": "VALUE", "result": "EQUAL", "value": b64("%020d" % former.version)}
+        if not self._etcd.txn(writes, [same_version]):
             raise EtcdError("(#500)storage update cluster view, cause:cluster view may have been modified, clusterID:%d" % cluster)
 
     def touch(self, cluster: int, node: str, milliseconds: int) -> None:
@@ -119,8 +119,8 @@ class Store:
         return put("%s/shard_view/%020d/latest_version" % (self._cluster(cluster), shard), str(version))
 
     def load(self) -> List[Loaded]:
-        found = self._etcd.range("%s/info/cluster/" % self._base, prefix=True)
-        return [self._load_one(ClusterInfo.from_json(json.loads(kv.value))) for kv in found]
+        entries = self._etcd.range("%s/info/cluster/" % self._base, prefix=True)
+        return [self._load_one(ClusterInfo.from_json(json.loads(kv.value))) for kv in entries]
 
     def _load_one(self, info: ClusterInfo) -> Loaded:
         base = self._cluster(info.id)
@@ -136,5 +136,5 @@ class Store:
 
     def shard_locks(self, cluster_name: str) -> Dict[int, str]:
         """Return the node that has the lock of each shard. The data nodes write these keys."""
-        found = self._etcd.range("%s/%s/shards/" % (self.root, cluster_name), prefix=True)
-        return {int(kv.key.rsplit("/", 1)[1]): str(protobuf.decode(kv.raw).get(1, "")) for kv in found}
+        locks = self._etcd.range("%s/%s/shards/" % (self.root, cluster_name), prefix=True)
+        return {int(kv.key.rsplit("/", 1)[1]): str(protobuf.decode(kv.raw).get(1, "")) for kv in locks}

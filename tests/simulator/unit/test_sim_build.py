@@ -23,18 +23,18 @@ def run(*command: str) -> subprocess.CompletedProcess[str]:
 
 
 def test_the_same_source_gives_the_same_bytes(tmp_path: pathlib.Path) -> None:
-    one, other = build(tmp_path / "one"), build(tmp_path / "other")
+    first, second = build(tmp_path / "one"), build(tmp_path / "other")
     for name in ("horaemeta-server", "horaedb-server"):
-        assert (one / name).read_bytes() == (other / name).read_bytes()
-        assert os.access(one / name, os.X_OK)
+        assert (first / name).read_bytes() == (second / name).read_bytes()
+        assert os.access(first / name, os.X_OK)
 
 
-def test_another_version_is_another_file_and_says_so(tmp_path: pathlib.Path) -> None:
-    built = build(tmp_path, "--version", "2.2.0")
-    told = run(str(built / "horaemeta-server"), "--version")
-    assert told.stdout == "" and told.stderr.splitlines()[0] == "HoraeMeta Server" and "2.2.0 (simulator)" in told.stderr
-    assert len(told.stderr.splitlines()) == 4
-    assert "2.2.0 (simulator)" in run(str(built / "horaedb-server"), "-V").stdout
+def test_both_simulators_report_the_version_they_were_built_with(tmp_path: pathlib.Path) -> None:
+    outdir = build(tmp_path, "--version", "2.2.0")
+    result = run(str(outdir / "horaemeta-server"), "--version")
+    assert result.stdout == "" and result.stderr.splitlines()[0] == "HoraeMeta Server" and "2.2.0 (simulator)" in result.stderr
+    assert len(result.stderr.splitlines()) == 4
+    assert "2.2.0 (simulator)" in run(str(outdir / "horaedb-server"), "-V").stdout
 
 
 @pytest.mark.parametrize(("daemon", "version"), [("horaemeta-server", "--version"), ("horaedb-server", "-V")])
@@ -44,13 +44,13 @@ class TestFlavours:
         config.write_text("")
         return ["--config" if daemon == "horaemeta-server" else "-c", str(config)]
 
-    def test_crash_has_a_version_and_dies_at_the_start(self, tmp_path: pathlib.Path, daemon: str, version: str) -> None:
+    def test_the_crash_flavour_panics_only_at_startup(self, tmp_path: pathlib.Path, daemon: str, version: str) -> None:
         binary = str(build(tmp_path, "--flavour", "crash") / daemon)
         assert run(binary, version).returncode == 0
-        ended = run(binary, *self.arguments(daemon, tmp_path))
-        assert ended.returncode == 1 and "panicked" in ended.stdout
+        result = run(binary, *self.arguments(daemon, tmp_path))
+        assert result.returncode == 1 and "panicked" in result.stdout
 
-    def test_mute_stays(self, tmp_path: pathlib.Path, daemon: str, version: str) -> None:
+    def test_the_mute_flavour_accepts_the_version_flag_and_keeps_running(self, tmp_path: pathlib.Path, daemon: str, version: str) -> None:
         binary = str(build(tmp_path, "--flavour", "mute") / daemon)
         assert run(binary, version).returncode == 0
         with subprocess.Popen([binary, *self.arguments(daemon, tmp_path)], stdout=subprocess.PIPE, text=True) as process:
@@ -59,11 +59,11 @@ class TestFlavours:
             assert process.poll() is None
             process.kill()
 
-    def test_badglibc_does_nothing_but_complain(self, tmp_path: pathlib.Path, daemon: str, version: str) -> None:
-        ended = run(str(build(tmp_path, "--flavour", "badglibc") / daemon), version)
-        assert ended.returncode == 1 and "version `GLIBC_2.35' not found" in ended.stderr
+    def test_the_badglibc_flavour_fails_with_a_loader_error(self, tmp_path: pathlib.Path, daemon: str, version: str) -> None:
+        result = run(str(build(tmp_path, "--flavour", "badglibc") / daemon), version)
+        assert result.returncode == 1 and "version `GLIBC_2.35' not found" in result.stderr
 
 
 @pytest.mark.parametrize("path", SOURCES, ids=lambda path: f"{path.parent.name}/{path.name}")
-def test_the_oldest_python_of_a_target_reads_it(path: pathlib.Path) -> None:
+def test_the_source_is_valid_python_3_9_syntax(path: pathlib.Path) -> None:
     ast.parse(path.read_text(), feature_version=(3, 9))

@@ -36,20 +36,20 @@ def post(api: HttpApi, path: str, body: Any, headers: Optional[Dict[str, str]] =
     return api.routes(Request("POST", path, raw, headers or {}))
 
 
-def test_sql_as_text_and_as_json(tmp_path: pathlib.Path) -> None:
+def test_sql_is_accepted_as_text_and_as_json(tmp_path: pathlib.Path) -> None:
     node = api(tmp_path)
     assert post(node, "/sql", CREATE).status == 200
     assert json.loads(post(node, "/sql", INSERT).body) == {"affected_rows": 1}
-    found = post(node, "/sql", {"query": "SELECT value FROM demo"}, {"content-type": "application/json"})
-    assert json.loads(found.body) == {"rows": [{"value": 2.0}]}
+    response = post(node, "/sql", {"query": "SELECT value FROM demo"}, {"content-type": "application/json"})
+    assert json.loads(response.body) == {"rows": [{"value": 2.0}]}
 
 
-def test_json_without_its_content_type_is_taken_as_sql(tmp_path: pathlib.Path) -> None:
+def test_json_without_its_content_type_is_parsed_as_sql(tmp_path: pathlib.Path) -> None:
     answer = post(api(tmp_path), "/sql", '{"query":"SELECT 1"}')
     assert answer.status == 400 and b"Expected an SQL statement, found: {" in answer.body
 
 
-def test_a_blocked_table_refuses_writes_and_lets_reads_through(tmp_path: pathlib.Path) -> None:
+def test_a_write_block_rejects_writes_but_allows_reads(tmp_path: pathlib.Path) -> None:
     node = api(tmp_path)
     post(node, "/sql", CREATE)
     lists = {"operation": "Set", "write_block_list": ["demo"], "read_block_list": [], "block_rules": []}
@@ -60,7 +60,7 @@ def test_a_blocked_table_refuses_writes_and_lets_reads_through(tmp_path: pathlib
     assert post(node, "/sql", INSERT).status == 200
 
 
-def test_a_block_without_all_its_fields_is_refused(tmp_path: pathlib.Path) -> None:
+def test_a_block_request_with_missing_fields_is_rejected(tmp_path: pathlib.Path) -> None:
     assert post(api(tmp_path), "/admin/block", {"operation": "Set"}).status == 400
 
 
@@ -73,34 +73,36 @@ def test_auth_covers_sql_and_leaves_the_debug_pages_open(tmp_path: pathlib.Path,
     assert node.routes(Request("GET", "/debug/config", b"")).status == 200
 
 
-def test_shards_are_a_page_of_clusters_only(tmp_path: pathlib.Path) -> None:
+def test_the_shards_debug_page_fails_without_horaemeta(tmp_path: pathlib.Path) -> None:
     assert api(tmp_path).routes(Request("GET", "/debug/shards", b"")).status == 400
 
 
-def test_a_name_with_several_addresses_does_not_help_in_time() -> None:
-    choice, known = AddressChoice(), ["192.0.2.1", "192.0.2.2"]
+def test_the_next_address_is_tried_only_after_ten_seconds_of_failures() -> None:
+    choice, addresses = AddressChoice(), ["192.0.2.1", "192.0.2.2"]
     choice.failed(100)
     choice.failed(109)
-    assert choice.of(known) == "192.0.2.1"
+    assert choice.of(addresses) == "192.0.2.1"
     choice.failed(111)
-    assert choice.of(known) == "192.0.2.2"
+    assert choice.of(addresses) == "192.0.2.2"
     choice.worked()
     choice.failed(300)
-    assert choice.of(known) == "192.0.2.2"
+    assert choice.of(addresses) == "192.0.2.2"
 
 
-def test_a_failure_is_worded_otherwise_by_a_node_that_passed_the_statement_on() -> None:
+def test_a_forwarding_node_reports_a_failure_with_a_different_message() -> None:
     failure = QueryError("Failed to execute plan", "Internal error, err:Bad response, resp code:500, msg:x, cause:<nil>.")
-    end = "Internal error, err:Bad response, resp code:500, msg:x, cause:<nil>."
-    assert failure.here() == "Internal err:Rpc error, code:500, message:Failed to execute plan, err:" + end
-    told = "Internal err:Rpc error, code:500, err:Query failed, err:Failed to execute plan. Caused by: %s sql:CREATE TABLE x." % end
-    assert failure.elsewhere("CREATE TABLE x") == told
+    cause = "Internal error, err:Bad response, resp code:500, msg:x, cause:<nil>."
+    assert failure.here() == "Internal err:Rpc error, code:500, message:Failed to execute plan, err:" + cause
+    forwarded_message = (
+        "Internal err:Rpc error, code:500, err:Query failed, err:Failed to execute plan. Caused by: %s sql:CREATE TABLE x." % cause
+    )
+    assert failure.elsewhere("CREATE TABLE x") == forwarded_message
 
 
 @pytest.mark.parametrize(
     ("owner", "here"),
     [("127.0.0.1:8831", True), ("127.9.9.9:8831", True), ("127.0.0.1:8832", False), ("10.0.0.1:8831", False), ("a.b:8831", False)],
 )
-def test_every_loopback_address_with_the_nodes_own_port_is_the_node(tmp_path: pathlib.Path, owner: str, here: bool) -> None:
+def test_any_loopback_address_with_the_nodes_port_counts_as_local(tmp_path: pathlib.Path, owner: str, here: bool) -> None:
     shards = ShardSet(LocalWal(str(tmp_path)), LocalStore(str(tmp_path)))
     assert Engine("10.0.0.2:8831", shards, None, Blocked([], [], []))._is_here(owner) is here

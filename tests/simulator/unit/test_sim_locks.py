@@ -38,8 +38,8 @@ class FakeEtcd:
         return True
 
     def get(self, key: str) -> Optional[KeyValue]:
-        found = self.keys.get(key)
-        return KeyValue(key, found[0], 1, found[1]) if found else None
+        entry = self.keys.get(key)
+        return KeyValue(key, entry[0], 1, entry[1]) if entry else None
 
     def post(self, path: str, body: Dict[str, Any]) -> Dict[str, Any]:
         assert path == "/v3/lease/timetolive"
@@ -56,14 +56,14 @@ def locks(etcd: FakeEtcd, fast: bool = True) -> ShardLocks:
     return ShardLocks(cast(Etcd, etcd), "/horaedb/c/shards", ME, 30, 0.2, fast, [].append, panic)
 
 
-def test_the_first_renewal_comes_at_three_quarters_and_then_each_third() -> None:
+def test_renewals_are_due_at_three_quarters_of_the_ttl_then_every_third() -> None:
     held = Held(1, TTL, expires=30.0)
     assert held.due == 22.5
     held.renewed(22.5, 30.0)
     assert (held.due, held.expires) == (32.5, 52.5)
 
 
-def test_a_failed_renewal_is_tried_once_more_with_a_quarter_left() -> None:
+def test_a_failed_renewal_is_retried_once_with_a_quarter_ttl_left() -> None:
     held = Held(1, TTL, expires=30.0)
     held.renewed(22.5, 30.0)
     held.failed(32.5)
@@ -72,13 +72,13 @@ def test_a_failed_renewal_is_tried_once_more_with_a_quarter_left() -> None:
     assert held.lost(45.1)
 
 
-def test_the_first_renewal_is_the_only_one_when_it_fails() -> None:
+def test_the_lock_is_lost_if_the_first_renewal_fails() -> None:
     held = Held(1, TTL, expires=30.0)
     held.failed(22.6)
     assert held.lost(22.6)
 
 
-def test_a_renewal_that_works_at_last_begins_anew() -> None:
+def test_a_successful_retry_restores_the_normal_renewal_schedule() -> None:
     held = Held(1, TTL, expires=30.0)
     held.renewed(22.5, 30.0)
     held.failed(32.5)
@@ -87,11 +87,11 @@ def test_a_renewal_that_works_at_last_begins_anew() -> None:
 
 
 @pytest.mark.parametrize(("remaining", "late"), [(30, False), (7.6, False), (7.4, True), (0, True)])
-def test_the_last_quarter_of_its_life_is_too_late(remaining: float, late: bool) -> None:
+def test_acquiring_a_lock_in_its_last_ttl_quarter_is_too_late(remaining: float, late: bool) -> None:
     assert Held(1, TTL, expires=100 + remaining).too_late(100.0) is late
 
 
-def test_a_lock_of_another_node_is_refused() -> None:
+def test_a_lock_held_by_another_node_cannot_be_acquired() -> None:
     etcd = FakeEtcd()
     etcd.left[1] = 30
     etcd.keys["/horaedb/c/shards/" + "0" * 20] = (OTHERS, 1)
@@ -104,13 +104,13 @@ def test_fast_reacquire_keeps_the_old_lease() -> None:
     etcd = FakeEtcd()
     locks(etcd).acquire(0)
     etcd.left[1] = 20
-    again = locks(etcd)
-    again.acquire(0)
-    again.release(0)
+    restarted = locks(etcd)
+    restarted.acquire(0)
+    restarted.release(0)
     assert etcd.revoked == [1], "no other lease was granted"
 
 
-def test_a_lock_that_can_not_be_kept_closes_its_shard_and_panics_when_that_fails() -> None:
+def test_a_lost_lock_closes_the_shard_and_panics_if_closing_fails() -> None:
     class AwayEtcd(FakeEtcd):
         def stream(self) -> NoReturn:
             raise Unreachable("no endpoint")
@@ -123,7 +123,7 @@ def test_a_lock_that_can_not_be_kept_closes_its_shard_and_panics_when_that_fails
         raise Panic(message)
 
     closed: List[int] = []
-    tried = ShardLocks(cast(Etcd, AwayEtcd()), "/horaedb/c/shards", ME, 30, 0.2, True, close, panic)
+    shard_locks = ShardLocks(cast(Etcd, AwayEtcd()), "/horaedb/c/shards", ME, 30, 0.2, True, close, panic)
     with pytest.raises(Panic, match="shard_id:3, err:Server error, code:Internal, message:fail to release shard lock"):
-        tried._look_at(3, Held(1, TTL, expires=time.monotonic() + 7))
+        shard_locks._look_at(3, Held(1, TTL, expires=time.monotonic() + 7))
     assert closed == [3]

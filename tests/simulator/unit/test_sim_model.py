@@ -15,7 +15,7 @@ def hear(model: ClusterModel, name: str, now: float, shards: Optional[Dict[int, 
     model.view = model.register(NodeReport(name, now, shards or {}))
 
 
-def test_the_cluster_leaves_empty_one_heartbeat_after_the_last_node() -> None:
+def test_the_empty_state_ends_one_heartbeat_after_the_last_node_registers() -> None:
     model = cluster(state=EMPTY)
     for name in ("a", "b", "c"):
         hear(model, name, 0)
@@ -32,7 +32,7 @@ def test_a_node_that_changed_its_name_counts_twice() -> None:
     assert model.view.state == PREPARE
 
 
-def test_while_preparing_the_view_follows_reports_and_is_full_in_the_end() -> None:
+def test_heartbeats_fill_the_shard_map_in_the_prepare_state() -> None:
     model = cluster(state=PREPARE)
     hear(model, "a", 0, {0: "Ready", 1: "Ready"})
     assert not model.prepared()
@@ -41,14 +41,14 @@ def test_while_preparing_the_view_follows_reports_and_is_full_in_the_end() -> No
     assert model.prepared()
 
 
-def test_static_and_stable_nothing_a_node_says_changes_the_view() -> None:
+def test_heartbeats_do_not_change_a_stable_static_shard_map() -> None:
     model = cluster(entries=((0, "a"),))
     hear(model, "a", 0)
     hear(model, "b", 0, {1: "Ready"})
     assert model.view.entries == ((0, "a"),)
 
 
-def test_dynamic_the_view_follows_only_a_change() -> None:
+def test_a_dynamic_shard_map_ignores_heartbeats_with_unchanged_shards() -> None:
     model = cluster("dynamic")
     hear(model, "a", 0, {0: "Ready"})
     model.view = model.without({(0, "a")})
@@ -59,33 +59,33 @@ def test_dynamic_the_view_follows_only_a_change() -> None:
     assert model.view.entries == ((0, "a"),)
 
 
-def test_a_new_leader_takes_what_nodes_report() -> None:
+def test_a_new_leader_maps_the_shards_that_nodes_report() -> None:
     model = cluster("dynamic", entries=())
     hear(model, "a", 0, {0: "Ready", 1: "Ready"})
     assert model.view.entries == ((0, "a"), (1, "a"))
 
 
-def test_a_shard_may_for_a_moment_be_listed_twice() -> None:
+def test_a_shard_reported_by_two_nodes_is_mapped_to_both() -> None:
     model = cluster("dynamic")
     hear(model, "a", 0, {0: "Ready"})
     hear(model, "b", 0, {0: "Ready"})
     assert model.view.entries == ((0, "a"), (0, "b"))
 
 
-def test_expiry_takes_ten_seconds_and_only_those_who_were_heard() -> None:
+def test_only_nodes_that_sent_a_heartbeat_expire_after_ten_seconds() -> None:
     model = cluster(entries=((0, "a"), (1, "never heard")))
     hear(model, "a", 100)
     assert model.without_expired(109.9) is model.view
     assert model.without_expired(110).entries == ((1, "never heard"),)
 
 
-def test_an_update_changes_type_and_batch_size_alone() -> None:
+def test_an_update_changes_only_topology_type_batch_size_and_modification_time() -> None:
     model = cluster()
     model.update("dynamic", 7, 99)
     assert model.info == ClusterInfo(0, "c", 3, 4, "dynamic", 7, 0, 99)
 
 
-def test_diagnose_judges_by_the_last_report_even_of_the_dead() -> None:
+def test_diagnose_uses_the_last_heartbeat_even_of_expired_nodes() -> None:
     model = cluster(entries=())
     hear(model, "a", 0, {0: "Ready", 1: "Ready", 2: "Ready"})
     assert model.diagnose() == ([3], {})
@@ -93,6 +93,6 @@ def test_diagnose_judges_by_the_last_report_even_of_the_dead() -> None:
     assert model.diagnose() == ([], {3: {"nodeName": "b", "status": "partialOpen"}})
 
 
-def test_info_survives_its_json() -> None:
+def test_cluster_info_survives_a_json_round_trip() -> None:
     info = cluster().info
     assert ClusterInfo.from_json(info.to_json()) == info

@@ -23,14 +23,14 @@ def until(condition: Callable[[], bool]) -> None:
         time.sleep(0.001)
 
 
-def test_readers_share_and_a_writer_is_alone() -> None:
-    lock, seen = RwLock(), []
+def test_readers_share_the_lock_and_a_writer_waits_for_them() -> None:
+    lock, events = RwLock(), []
     with lock.read(), lock.read():
-        writer = start(lambda: _write(lock, seen))
+        writer = start(lambda: _write(lock, events))
         until(lambda: lock.writer)
-        assert not seen
+        assert not events
     writer.join(LONG)
-    assert seen == ["written"]
+    assert events == ["written"]
 
 
 def _write(lock: RwLock, seen: List[str]) -> None:
@@ -38,57 +38,57 @@ def _write(lock: RwLock, seen: List[str]) -> None:
         seen.append("written")
 
 
-def test_a_waiting_writer_keeps_out_new_readers() -> None:
-    lock, seen = RwLock(), []
+def test_a_waiting_writer_blocks_new_readers() -> None:
+    lock, events = RwLock(), []
 
     def read() -> None:
         with lock.read():
-            seen.append("read")
+            events.append("read")
 
     with lock.read():
-        writer = start(lambda: _write(lock, seen))
+        writer = start(lambda: _write(lock, events))
         until(lambda: lock.writer)
         reader = start(read)
         until(lambda: lock.waiting_readers == 1)
-        assert not seen
+        assert not events
     writer.join(LONG)
     reader.join(LONG)
-    assert seen == ["written", "read"]
+    assert events == ["written", "read"]
 
 
-def test_readers_that_waited_come_before_the_next_writer() -> None:
-    """Breaks when the next writer comes first, because the deadlock at elections depends on this order."""
-    lock, seen = RwLock(), []
+def test_waiting_readers_get_the_lock_before_the_next_writer() -> None:
+    """The deadlock during elections depends on this order."""
+    lock, events = RwLock(), []
 
     def read() -> None:
         with lock.read():
-            seen.append("read")
+            events.append("read")
 
     with lock.write():
         reader = start(read)
         until(lambda: lock.waiting_readers == 1)
     with lock.write():
-        seen.append("written again")
+        events.append("written again")
     reader.join(LONG)
-    assert seen == ["read", "written again"]
+    assert events == ["read", "written again"]
 
 
-def test_a_reader_that_asks_again_while_a_writer_waits_hangs_with_it() -> None:
-    lock, seen = RwLock(), []
+def test_a_nested_read_lock_deadlocks_with_a_waiting_writer() -> None:
+    lock, events = RwLock(), []
 
     def read_twice() -> None:
         with lock.read():
             until(lambda: lock.writer)
             with lock.read():
-                seen.append("read twice")
+                events.append("read twice")
 
     def write() -> None:
         with lock.write():
-            seen.append("written")
+            events.append("written")
 
     reader = start(read_twice)
     until(lambda: lock.readers == 1)
     writer = start(write)
     until(lambda: lock.waiting_readers == 1)
     time.sleep(MOMENT)
-    assert reader.is_alive() and writer.is_alive() and not seen
+    assert reader.is_alive() and writer.is_alive() and not events

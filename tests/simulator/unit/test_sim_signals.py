@@ -25,8 +25,8 @@ wait_for_signals()
 """ % str(Path(__file__).parents[1])
 
 
-def test_sigterm_ends_it_whichever_thread_takes_the_signal() -> None:
-    """Breaks when a data node sometimes takes half a minute to stop instead of two seconds, because systemd has to kill it."""
+def test_sigterm_ends_the_process_whichever_thread_receives_it() -> None:
+    """If a data node misses the signal, systemd has to kill it, and the stop takes half a minute instead of two seconds."""
 
     def ends(_number: int) -> bool:
         with subprocess.Popen([sys.executable, "-c", BUSY], stdout=subprocess.PIPE) as process:

@@ -19,27 +19,27 @@ ROWS: List[Dict[str, Any]] = [
 ]
 
 
-def test_create() -> None:
-    found = parse(CREATE)
-    assert isinstance(found, Create)
-    assert (found.table, found.if_not_exists, found.schema.timestamp) == ("demo", True, "t")
-    assert [(c.name, c.type, c.tag, c.nullable) for c in found.schema.columns] == [
+def test_create_table_is_parsed_into_a_schema() -> None:
+    statement = parse(CREATE)
+    assert isinstance(statement, Create)
+    assert (statement.table, statement.if_not_exists, statement.schema.timestamp) == ("demo", True, "t")
+    assert [(c.name, c.type, c.tag, c.nullable) for c in statement.schema.columns] == [
         ("name", "string", True, True),
         ("value", "double", False, False),
         ("t", "timestamp", False, False),
     ]
-    assert found.schema.ordered() == COLUMNS
+    assert statement.schema.ordered() == COLUMNS
 
 
-def test_create_with_its_own_primary_key() -> None:
-    found = parse("CREATE TABLE d (c int, t timestamp NOT NULL, v double, PRIMARY KEY(c, t), TIMESTAMP KEY(t))")
-    assert isinstance(found, Create)
-    assert found.schema.ordered() == ["c", "t", "v"]
+def test_an_explicit_primary_key_sets_the_column_order() -> None:
+    statement = parse("CREATE TABLE d (c int, t timestamp NOT NULL, v double, PRIMARY KEY(c, t), TIMESTAMP KEY(t))")
+    assert isinstance(statement, Create)
+    assert statement.schema.ordered() == ["c", "t", "v"]
 
 
-def test_insert() -> None:
-    found = parse("INSERT INTO demo(t, name, value) VALUES (1651737067000, 'it''s', -1.5), (2, 'x', 3)")
-    assert found == Insert("demo", ("t", "name", "value"), ((1651737067000, "it's", -1.5), (2, "x", 3)))
+def test_insert_is_parsed_into_columns_and_rows() -> None:
+    statement = parse("INSERT INTO demo(t, name, value) VALUES (1651737067000, 'it''s', -1.5), (2, 'x', 3)")
+    assert statement == Insert("demo", ("t", "name", "value"), ((1651737067000, "it's", -1.5), (2, "x", 3)))
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def test_insert() -> None:
         ("EXISTS TABLE horaedb.public.demo", Exists("demo")),
     ],
 )
-def test_others(text: str, expected: object) -> None:
+def test_show_drop_describe_and_exists_are_parsed(text: str, expected: object) -> None:
     assert parse(text) == expected
 
 
@@ -69,7 +69,7 @@ def test_others(text: str, expected: object) -> None:
         ("SHOW TABLES please", "Expected end of statement"),
     ],
 )
-def test_errors_in_the_words_of_the_real_parser(text: str, words: str) -> None:
+def test_syntax_errors_use_the_messages_of_the_real_parser(text: str, words: str) -> None:
     with pytest.raises(SqlError) as caught:
         parse(text)
     assert words in str(caught.value)
@@ -86,23 +86,23 @@ def test_errors_in_the_words_of_the_real_parser(text: str, words: str) -> None:
         ("SELECT name FROM d WHERE value != 1", [{"name": "b"}]),
     ],
 )
-def test_select(text: str, expected: List[Dict[str, Any]]) -> None:
-    found = parse(text)
-    assert isinstance(found, Select)
-    assert query.select(found, COLUMNS, ROWS) == expected
+def test_select_filters_sorts_limits_and_aggregates_rows(text: str, expected: List[Dict[str, Any]]) -> None:
+    statement = parse(text)
+    assert isinstance(statement, Select)
+    assert query.select(statement, COLUMNS, ROWS) == expected
 
 
-def test_select_of_a_constant() -> None:
-    found = parse("SELECT 1")
-    assert isinstance(found, Select)
-    assert query.constants(found) == [{"Int64(1)": 1}]
+def test_select_of_a_constant_needs_no_table() -> None:
+    statement = parse("SELECT 1")
+    assert isinstance(statement, Select)
+    assert query.constants(statement) == [{"Int64(1)": 1}]
 
 
-def test_select_of_a_column_that_does_not_exist() -> None:
-    found = parse("SELECT nope FROM d")
-    assert isinstance(found, Select)
+def test_select_of_an_unknown_column_fails() -> None:
+    statement = parse("SELECT nope FROM d")
+    assert isinstance(statement, Select)
     with pytest.raises(TableError, match="No field named nope"):
-        query.select(found, COLUMNS, ROWS)
+        query.select(statement, COLUMNS, ROWS)
 
 
 def test_influx_lines_become_a_table_and_a_row() -> None:

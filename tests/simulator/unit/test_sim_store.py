@@ -17,7 +17,7 @@ def s3() -> Iterator[Objects]:
         yield server
 
 
-def test_what_is_put_is_got_with_the_right_keys_only(s3: Objects) -> None:
+def test_objects_are_stored_only_with_valid_credentials_and_bucket(s3: Objects) -> None:
     table = s3.table(s3.user("sim", *EVERYTHING), "sim")
     store = BucketStore(table, 5)
     store.put("2/4.json", b"rows")

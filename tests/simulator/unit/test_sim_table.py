@@ -33,7 +33,7 @@ def reopen(root: pathlib.Path) -> List[Dict[str, object]]:
     return Table.open(0, 5, LocalWal(str(root)), LocalStore(str(root))).rows()
 
 
-def test_the_same_key_is_overwritten(tmp_path: pathlib.Path) -> None:
+def test_a_row_with_the_same_primary_key_is_overwritten(tmp_path: pathlib.Path) -> None:
     table = make(tmp_path)
     table.insert(NAMES, [(1, "a", 1)])
     table.insert(NAMES, [(1, "a", 9)])
@@ -41,14 +41,14 @@ def test_the_same_key_is_overwritten(tmp_path: pathlib.Path) -> None:
     assert sorted(str(row["value"]) for row in table.rows()) == ["2.0", "9.0"]
 
 
-def test_a_record_cut_off_by_a_crash_was_never_acknowledged(tmp_path: pathlib.Path) -> None:
+def test_replay_ignores_a_wal_record_truncated_by_a_crash(tmp_path: pathlib.Path) -> None:
     make(tmp_path).insert(NAMES, [(1, "a", 1)])
     log = tmp_path / "wal" / "0" / "5.log"
     log.write_text(log.read_text() + '[{"t": 2, "na')
     assert len(reopen(tmp_path)) == 1
 
 
-def test_flushed_and_unflushed_rows_come_back_together(tmp_path: pathlib.Path) -> None:
+def test_a_reopened_table_has_both_flushed_and_unflushed_rows(tmp_path: pathlib.Path) -> None:
     table = make(tmp_path)
     table.insert(NAMES, [(1, "a", 1)])
     table.flush()
@@ -57,7 +57,7 @@ def test_flushed_and_unflushed_rows_come_back_together(tmp_path: pathlib.Path) -
     assert [row["value"] for row in reopen(tmp_path)] == [1.0, 2.0]
 
 
-def test_a_flush_that_fails_loses_nothing(tmp_path: pathlib.Path) -> None:
+def test_a_failed_flush_loses_no_rows(tmp_path: pathlib.Path) -> None:
     table = Table.create(0, 5, "demo", SCHEMA, LocalWal(str(tmp_path)), BrokenStore())
     table.insert(NAMES, [(1, "a", 1)])
     with pytest.raises(StoreError):
@@ -70,19 +70,19 @@ def now_and_before(days: float) -> List[Tuple[int, str, float]]:
     return [(now, "new", 1.0), (now - int(days * 86400000), "old", 2.0)]
 
 
-def test_a_table_that_is_not_on_this_disk(tmp_path: pathlib.Path) -> None:
+def test_opening_a_table_that_is_not_on_this_disk_fails(tmp_path: pathlib.Path) -> None:
     with pytest.raises(NotHere):
         reopen(tmp_path)
 
 
 @pytest.mark.parametrize(("names", "row"), [(["t", "nope", "value"], (1, "a", 1)), (["t", "name"], (1, "a"))])
-def test_rows_that_do_not_fit(tmp_path: pathlib.Path, names: List[str], row: tuple[object, ...]) -> None:
+def test_rows_with_unknown_or_missing_columns_are_rejected(tmp_path: pathlib.Path, names: List[str], row: tuple[object, ...]) -> None:
     with pytest.raises(TableError):
         make(tmp_path).insert(names, [row])
 
 
-def test_a_shard_that_comes_back_to_the_same_process_lacks_what_others_wrote(tmp_path: pathlib.Path) -> None:
-    """Breaks when all rows are there: after a move under load, the real daemon only has the flushed ones."""
+def test_a_shard_that_returns_to_the_same_process_lacks_unflushed_rows(tmp_path: pathlib.Path) -> None:
+    """After a move under load, the real daemon also has only the flushed rows."""
     wal, store = LocalWal(str(tmp_path)), LocalStore(str(tmp_path))
     first, second = ShardSet(wal, store), ShardSet(wal, store)
     first.open(0, 0, [])
@@ -100,5 +100,5 @@ def test_a_shard_that_comes_back_to_the_same_process_lacks_what_others_wrote(tmp
         table.insert(NAMES, [(value + 10, "a", value + 10)])
         closing.join()
         other.open(0, 1, [(5, "demo")])
-    back = first.table("demo")
-    assert back is not None and {row["value"] for row in back.rows()} == {1.0, 2.0, 11.0}
+    returned_table = first.table("demo")
+    assert returned_table is not None and {row["value"] for row in returned_table.rows()} == {1.0, 2.0, 11.0}

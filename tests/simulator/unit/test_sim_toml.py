@@ -31,11 +31,11 @@ BAD = [
 
 
 @pytest.mark.parametrize("text", GOOD)
-def test_reads_what_the_standard_library_reads(text: str) -> None:
+def test_valid_toml_gives_the_same_result_as_tomllib(text: str) -> None:
     assert loads(text) == tomllib.loads(text)
 
 
 @pytest.mark.parametrize(("text", "words"), BAD)
-def test_says_what_is_wrong_and_where(text: str, words: str) -> None:
+def test_invalid_toml_gets_an_error_with_the_reason_or_line(text: str, words: str) -> None:
     with pytest.raises(TomlError, match=words):
         loads(text)

@@ -1,4 +1,4 @@
-"""The simulator's shard map in etcd: like the real one, it is written if its version is unchanged, whoever leads."""
+"""The simulator's shard map in etcd: as in the real daemon, an update checks the map's version but not the leader."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ class Keys:
         self.created: dict[str, str] = {}
 
     def txn(self, success: list[dict[str, Any]], compare: list[dict[str, Any]]) -> bool:
-        for one in compare:
-            key = base64.b64decode(one["key"]).decode()
-            held = self.values.get(key) == one["value"] if one["target"] == "VALUE" else self.created.get(key, "0") == one["create_revision"]
-            if not held:
+        for item in compare:
+            key = base64.b64decode(item["key"]).decode()
+            matches = self.values.get(key) == item["value"] if item["target"] == "VALUE" else self.created.get(key, "0") == item["create_revision"]
+            if not matches:
                 return False
-        for one in success:
-            self.values[base64.b64decode(one["request_put"]["key"]).decode()] = one["request_put"]["value"]
+        for item in success:
+            self.values[base64.b64decode(item["request_put"]["key"]).decode()] = item["request_put"]["value"]
         return True
 
 
-def test_who_no_longer_leads_writes_a_view_if_nobody_else_has() -> None:
-    """Breaks when the simulator checks the leader, unlike the real daemon: no test would then show that a leader which was cut off must be killed."""
+def test_a_former_leader_can_update_an_unchanged_shard_map() -> None:
+    """The real daemon doesn't check the leader here. If the simulator did, no test would show that a leader that was cut off must be killed."""
     keys = Keys()
     store = Store(keys, "/horaedb", 10)  # type: ignore[arg-type]
     keys.created[leader_key("/horaedb")] = "7"
