@@ -1,4 +1,4 @@
-"""A cluster to make pages of, from the unit tests."""
+"""The fake cluster of the unit tests, from which the report pages are generated."""
 
 from tests.unit.conftest import make_world, world
 

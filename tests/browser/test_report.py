@@ -1,4 +1,4 @@
-"""The page of report.yml in a real browser: wide and narrow, light and dark, with the keyboard, and on paper."""
+"""The page of report.yml in a real browser: wide and narrow, light and dark, with the keyboard, and printed."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.unit.plugin_utils.status.test_page import entries
 from tests.unit.plugin_utils.status.test_status import status
 
 WIDE, NARROW = {"width": 1280, "height": 900}, {"width": 390, "height": 800}
-# WCAG's contrast of each text with what is behind it; 4.5 is wanted. Texts of a drawing have a colour of their own property.
+# Lists the texts whose WCAG contrast with the page background is below 4.5. SVG text takes its colour from `fill` instead of `color`.
 CONTRAST = """() => {
   const parse = colour => colour.match(/[\\d.]+/g).map(Number);
   const light = colour => { const [r, g, b] = parse(colour).map(c => { c /= 255; return c <= 0.03928 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4 });
@@ -37,20 +37,22 @@ SIDEWAYS = "() => document.documentElement.scrollWidth - document.documentElemen
 @pytest.fixture(scope="module")
 def browser() -> Iterator[Browser]:
     with sync_playwright() as playwright:
-        started = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
-        yield started
-        started.close()
+        chromium = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
+        yield chromium
+        chromium.close()
 
 
 @pytest.fixture
 def opened(browser: Browser, world: World, tmp_path: Path) -> Iterator[Callable[..., Page]]:
-    """Of a cluster that has everything: findings, a member that hangs, a forgotten shard, operations. Nothing may be fetched or complained of."""
-    told: dict[str, Any] = status(world, journal=entries("it broke", "and again"))
-    told["nodes"][0].update(recorded_shards=[0, 3, 6], shards=[0, 3])
-    told["members"][1].update(healthy=False, state="hung")
-    told["findings"] = [{"severity": "error", "host": "db1", "what": "shard 6 is forgotten", "remedy": "Run horaedb.cluster.repair."}]
+    """Yield a function that opens the report of a cluster with findings, a hung member, a forgotten shard and operations.
+    The page must not fetch anything, log to the console or raise an error.
+    """
+    document: dict[str, Any] = status(world, journal=entries("it broke", "and again"))
+    document["nodes"][0].update(recorded_shards=[0, 3, 6], shards=[0, 3])
+    document["members"][1].update(healthy=False, state="hung")
+    document["findings"] = [{"severity": "error", "host": "db1", "what": "shard 6 is forgotten", "remedy": "Run horaedb.cluster.repair."}]
     file = tmp_path / "report.html"
-    file.write_text(written(told), encoding="utf-8")
+    file.write_text(written(document), encoding="utf-8")
     complaints: list[str] = []
 
     def open_page(**options: Any) -> Page:
@@ -67,8 +69,9 @@ def opened(browser: Browser, world: World, tmp_path: Path) -> Iterator[Callable[
 
 @pytest.mark.parametrize("colours", ["light", "dark"])
 @pytest.mark.parametrize("size", [WIDE, NARROW])
-def test_everything_can_be_read(opened: Callable[..., Page], colours: str, size: dict[str, int]) -> None:
-    """Breaks when a text has the colour of the paper, or when the whole page has to be scrolled sideways."""
+def test_the_page_has_enough_contrast_and_needs_no_horizontal_scrolling(
+    opened: Callable[..., Page], colours: str, size: dict[str, int]
+) -> None:
     page = opened(viewport=size, color_scheme=colours)
     for name in ("meta1", "db3"):
         assert page.locator("svg").get_by_text(name, exact=True).is_visible()
@@ -77,8 +80,7 @@ def test_everything_can_be_read(opened: Callable[..., Page], colours: str, size:
     assert page.evaluate(SIDEWAYS) <= 0
 
 
-def test_with_the_keyboard_alone(opened: Callable[..., Page]) -> None:
-    """Breaks when a part of the page is reached with a mouse only."""
+def test_the_keyboard_can_reach_and_scroll_the_members_table(opened: Callable[..., Page]) -> None:
     page = opened(viewport=NARROW)
     names = page.locator("nav a").all_inner_texts()
     assert {"Findings", "Topology", "Members", "Data nodes"} <= set(names)
@@ -93,8 +95,8 @@ def test_with_the_keyboard_alone(opened: Callable[..., Page]) -> None:
     page.wait_for_function("one => one.scrollLeft > 0", arg=box.element_handle())
 
 
-def test_on_paper(opened: Callable[..., Page]) -> None:
-    """Breaks when a dark screen makes a black sheet, or when a table ends at its edge."""
+def test_the_printed_page_is_white_and_fits_an_a4_sheet(opened: Callable[..., Page]) -> None:
+    """The dark colour scheme must not print a black sheet, and tables must not be cut off at the margin."""
     page = opened(viewport=WIDE, color_scheme="dark")
     page.emulate_media(media="print")
     assert page.evaluate("getComputedStyle(document.body).backgroundColor") == "rgb(255, 255, 255)"

@@ -20,15 +20,15 @@ def _lab(*arguments: str, check: bool = True) -> subprocess.CompletedProcess[str
 
 @dataclass(frozen=True)
 class Host:
-    """A host, with access that doesn't use Ansible."""
+    """A lab host on which tests run commands without Ansible."""
 
     name: str
     inventory: pathlib.Path
 
     def shell(self, script: str, check: bool = True) -> str:
-        done = _lab("exec", LAB, self.name, "sh", "-c", script, check=False)
-        assert not check or done.returncode == 0, "%s\n%s%s" % (script, done.stdout, done.stderr)
-        return done.stdout.strip()
+        result = _lab("exec", LAB, self.name, "sh", "-c", script, check=False)
+        assert not check or result.returncode == 0, "%s\n%s%s" % (script, result.stdout, result.stderr)
+        return result.stdout.strip()
 
 
 @pytest.fixture(scope="session")

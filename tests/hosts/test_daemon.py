@@ -38,7 +38,7 @@ class Daemon:
 
     def wanted(self, mode: str, **more: Any) -> dict[str, Any]:
         config = {"mode": mode, "port": self.port, "delay": more.pop("delay", 0), "password": more.pop("password", "not shown")}
-        wanted: dict[str, Any] = {
+        defaults: dict[str, Any] = {
             "name": self.name,
             "root": self.root,
             "user": "tinyd",
@@ -57,7 +57,7 @@ class Daemon:
             "space": 1 << 20,
             "log": "/var/log/tinyd/%s.log" % self.name,
         }
-        return dict(wanted, **dict(self.options, **more))
+        return dict(defaults, **dict(self.options, **more))
 
     def run(self, mode: str = "ok", *arguments: str, variables: dict[str, Any] | None = None, kill_at: Any = None, **more: Any) -> Any:
         """Run the module and return its result, or None if it failed or was killed. `output` has the reason."""
@@ -72,8 +72,8 @@ class Daemon:
         )
         self.output = run.output
         self.executions = sum(n for (_host, module), n in run.executions.items() if "daemon" in module)
-        found = re.search(r'"msg": (".*RESULT .*")', run.output)
-        return json.loads(json.loads(found.group(1)).split("RESULT ", 1)[1]) if found else None
+        match = re.search(r'"msg": (".*RESULT .*")', run.output)
+        return json.loads(json.loads(match.group(1)).split("RESULT ", 1)[1]) if match else None
 
     def fail(self, mode: str = "ok", *arguments: str, **more: Any) -> str:
         """Run the module, which must fail. Return the message on one line."""
@@ -104,13 +104,13 @@ def untouched(host: Host) -> str:
     )
 
 
-def test_from_a_fresh_host_to_no_op(tiny: Daemon) -> None:
+def test_a_fresh_host_is_deployed_and_a_second_run_changes_nothing(tiny: Daemon) -> None:
     before = untouched(tiny.host)
-    foretold = tiny.run("ok", "--check", "--diff")
-    assert foretold["changed"] and untouched(tiny.host) == before
+    predicted = tiny.run("ok", "--check", "--diff")
+    assert predicted["changed"] and untouched(tiny.host) == before
 
     first = tiny.run()
-    assert (first["started"], first["version"], first["steps"]) == (True, "tinyd 1.0", foretold["steps"])
+    assert (first["started"], first["version"], first["steps"]) == (True, "tinyd 1.0", predicted["steps"])
     assert tiny.executions == 1
     assert first["running"] == first["current"] == first["generation"]
     environment = tiny.host.shell("tr '\\0' '\\n' < /proc/%s/environ" % tiny.pid)
@@ -145,20 +145,20 @@ DRIFTS = [
 
 
 def test_manual_changes_are_found_and_reverted(tiny: Daemon) -> None:
-    """Breaks when the check by shell command misses a change, or starts the module although nothing has changed."""
-    wanted = {"state": "restarted", "links": [{"path": "/etc/%s.link" % tiny.name, "target": "@current@/tinyd.toml"}]}
-    first = tiny.run(**wanted)
+    """A shell command decides whether the module has to run. It must detect every change, and skip the module if nothing has changed."""
+    options = {"state": "restarted", "links": [{"path": "/etc/%s.link" % tiny.name, "target": "@current@/tinyd.toml"}]}
+    first = tiny.run(**options)
     for drift in DRIFTS:
         tiny.host.shell(drift % {"root": tiny.root, "name": tiny.name})
-        mended = tiny.run(**wanted)
-        assert mended and mended["changed"] and tiny.executions, drift
-    again = tiny.run(**wanted)
+        repaired = tiny.run(**options)
+        assert repaired and repaired["changed"] and tiny.executions, drift
+    again = tiny.run(**options)
     assert tiny.executions == 0
     assert again == dict(first, changed=False, started=False, steps=[], before=first["after"]), "as the module itself would have answered"
 
 
 def test_a_change_in_progress_is_not_reported_as_complete(tiny: Daemon) -> None:
-    """Breaks when the check by shell command ignores the lock of a module whose controller has died."""
+    """A module whose controller has died may still hold the lock, so the shell command that skips the module must check the lock."""
     tiny.run()
     holder = "holds-%s" % tiny.name
     # Hold the lock until a module is running, and a moment longer.
@@ -169,7 +169,7 @@ def test_a_change_in_progress_is_not_reported_as_complete(tiny: Daemon) -> None:
     assert tiny.host.shell("systemctl is-active %s" % holder, check=False) == "inactive", "it was waited for"
 
 
-def test_a_change_is_staged_and_then_rolled(tiny: Daemon) -> None:
+def test_a_change_is_staged_and_takes_effect_with_state_restarted(tiny: Daemon) -> None:
     first = tiny.run()
     pid = tiny.pid
     staged = tiny.run(delay=0.2)
@@ -189,7 +189,7 @@ def test_a_change_is_staged_and_then_rolled(tiny: Daemon) -> None:
 
 
 @pytest.mark.parametrize(("mode", "words", "patience"), [("crash", r"the process died ([3-9]|\d\d) times", 60), ("never", "connection refused", 4)])
-def test_a_roll_that_fails_is_rolled_back(tiny: Daemon, mode: str, words: str, patience: int) -> None:
+def test_a_failed_restart_is_rolled_back_without_leaking_secrets(tiny: Daemon, mode: str, words: str, patience: int) -> None:
     first = tiny.run(password="canary-one")
     message = tiny.fail(mode, "-vvv", "--diff", state="restarted", password="canary-two", ready_timeout=patience)
     assert re.search(words, message) and "is in place again and ready" in message and '"rolled_back": true' in message
@@ -211,7 +211,7 @@ def test_a_first_start_that_fails_leaves_nothing_running(tiny: Daemon) -> None:
     assert tiny.run()["started"]
 
 
-def test_an_abandoned_run_is_waited_for(tiny: Daemon) -> None:
+def test_the_next_run_waits_for_the_module_of_a_killed_controller(tiny: Daemon) -> None:
     def while_it_waits_for_the_daemon(line: str) -> bool:
         if "TASK [The daemon" in line:
             _until(lambda: tiny.pid != "0")
@@ -245,20 +245,20 @@ systemd-run --quiet --property=RuntimeMaxSec=60 --unit=killer-%s sh /run/killer"
     assert tiny.generations == [result["generation"]]
 
 
-def test_drift_is_corrected(tiny: Daemon) -> None:
+def test_edited_files_are_restored_without_restarting_the_daemon(tiny: Daemon) -> None:
     first = tiny.run()
     tiny.host.shell("echo 'mode = \"never\"' >> %s/current/tinyd.toml; rm /etc/sysusers.d/%s.conf" % (tiny.root, tiny.name))
     tiny.host.shell("sed -i s/RestartSec=1s/RestartSec=9s/ /etc/systemd/system/%s.service" % tiny.name)
     pid = tiny.pid
-    mended = tiny.run()
-    assert (mended["changed"], mended["stale"], mended["generation"], tiny.pid) == (True, True, first["generation"], pid)
+    repaired = tiny.run()
+    assert (repaired["changed"], repaired["stale"], repaired["generation"], tiny.pid) == (True, True, first["generation"], pid)
     assert "never" not in tiny.host.shell("cat %s/current/tinyd.toml" % tiny.root)
     assert (tiny.show("RestartUSec"), tiny.show("NeedDaemonReload")) == ("1s", "no")
     assert tiny.run()["changed"] is False
     assert tiny.run(state="restarted")["stale"] is False
 
 
-def test_a_full_disk(tiny: Daemon, tmp_path: pathlib.Path) -> None:
+def test_a_full_disk_fails_the_run_and_leaves_no_partial_generation(tiny: Daemon, tmp_path: pathlib.Path) -> None:
     big = tmp_path / "tinyd"
     big.write_text((HERE / "tinyd").read_text() + "#" * (6 << 20))
     tiny.host.shell("mkdir %s && mount -t tmpfs -o size=4m tmpfs %s" % (tiny.root, tiny.root))
@@ -274,7 +274,7 @@ def test_a_full_disk(tiny: Daemon, tmp_path: pathlib.Path) -> None:
     assert tiny.run()["changed"] is False
 
 
-def test_a_taken_port(tiny: Daemon) -> None:
+def test_a_port_in_use_is_reported_with_its_process(tiny: Daemon) -> None:
     tiny.host.shell("systemd-run --quiet --unit=taker-%s python3 -m http.server %d" % (tiny.name, tiny.port))
     _until(lambda: tiny.host.shell("ss -Hltn sport = :%d" % tiny.port) != "")
     assert re.search(r"port %d is held by pid \d+ \(python3\): stop that process" % tiny.port, tiny.fail())
@@ -287,7 +287,7 @@ NEWER_LIBC = '#!/bin/sh\necho "$0: libc.so.6: version \\`GLIBC_2.99\' not found"
 NO_PROGRAM = "<html>404</html>\n"
 
 
-def test_a_binary_that_does_not_run_here(tiny: Daemon, tmp_path: pathlib.Path) -> None:
+def test_a_binary_that_cannot_run_is_refused_before_the_restart(tiny: Daemon, tmp_path: pathlib.Path) -> None:
     first = tiny.run()
     pid = tiny.pid
     for content, words in (
@@ -300,37 +300,37 @@ def test_a_binary_that_does_not_run_here(tiny: Daemon, tmp_path: pathlib.Path) -
         assert (tiny.generations, tiny.pid) == ([first["generation"]], pid)
 
 
-def test_a_root_that_is_mounted_noexec(tiny: Daemon) -> None:
+def test_an_install_directory_mounted_noexec_gets_a_clear_error(tiny: Daemon) -> None:
     tiny.host.shell("mkdir %s && mount -t tmpfs -o size=4m,noexec tmpfs %s" % (tiny.root, tiny.root))
     assert "is mounted noexec" in tiny.fail()
 
 
-def test_a_wrong_checksum_reaches_no_host(tiny: Daemon) -> None:
+def test_a_wrong_checksum_fails_before_the_module_runs(tiny: Daemon) -> None:
     before = untouched(tiny.host)
     message = tiny.fail(binary={"name": "tinyd", "src": str(HERE / "tinyd"), "checksum": "sha256:" + "0" * 64})
     assert "binary.checksum is sha256:000" in message and hashlib.sha256((HERE / "tinyd").read_bytes()).hexdigest() in message
     assert tiny.executions == 0 and untouched(tiny.host) == before
 
 
-def test_a_binary_from_a_url(tiny: Daemon) -> None:
+def test_a_binary_url_is_fetched_only_if_the_host_lacks_it(tiny: Daemon) -> None:
     sha256 = hashlib.sha256((HERE / "tinyd").read_bytes()).hexdigest()
     binary = {"name": "tinyd", "src": (HERE / "tinyd").as_uri(), "checksum": "sha256:" + sha256}
     assert tiny.run(binary=binary)["started"] and tiny.executions == 1
     assert tiny.run(binary=dict(binary, src="http://127.0.0.1:1/gone"))["changed"] is False, "what the host has is not fetched"
 
 
-def test_a_sudo_user(tiny: Daemon) -> None:
+def test_a_sudo_user_needs_become_and_the_correct_password(tiny: Daemon) -> None:
     before = untouched(tiny.host)
-    asked = {"ansible_user": "ops-password", "ansible_become": True}
-    assert "password" in tiny.fail(variables=dict(asked, ansible_become_password="wrong")).lower()
+    sudo_variables = {"ansible_user": "ops-password", "ansible_become": True}
+    assert "password" in tiny.fail(variables=dict(sudo_variables, ansible_become_password="wrong")).lower()
     assert untouched(tiny.host) == before
     assert "set become to true" in tiny.fail(variables={"ansible_user": "ops-password"})
-    result = tiny.run(variables=dict(asked, ansible_become_password="lab-password"))
+    result = tiny.run(variables=dict(sudo_variables, ansible_become_password="lab-password"))
     assert result["started"] and tiny.executions == 1
     assert tiny.host.shell("ls -A ~ops-password/.ansible/tmp") == "", "what was sent is removed again"
 
 
-def test_a_program_of_a_distribution(tiny: Daemon) -> None:
+def test_a_packaged_program_is_deployed_and_its_configuration_is_checked(tiny: Daemon) -> None:
     def wanted(config: str, **more: Any) -> dict[str, Any]:
         unit = "[Service]\nType=notify\nEnvironment=HORAE_GENERATION=@generation@\nExecStart=/usr/sbin/haproxy -Ws -f @dir@/haproxy.cfg\n"
         return dict(
@@ -352,7 +352,7 @@ def test_a_program_of_a_distribution(tiny: Daemon) -> None:
     assert tiny.run(**wanted(config + " maxconn 100\n", state="restarted"))["restarted"]
 
 
-def test_stopped_and_absent(tiny: Daemon) -> None:
+def test_stopping_and_removing_are_idempotent_and_removal_cleans_up(tiny: Daemon) -> None:
     before = tiny.host.shell("find /opt /etc -xdev | grep -v systemd | sort")
     tiny.run(links=[{"path": "/etc/%s/tinyd.toml" % tiny.name, "target": "@current@/tinyd.toml"}])
     assert "mode" in tiny.host.shell("cat /etc/%s/tinyd.toml" % tiny.name)

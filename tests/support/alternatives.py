@@ -12,7 +12,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables i
 
 @dataclass(frozen=True)
 class Elsewhere:
-    """A variable that the scenario can't test: the reason, and the test that does."""
+    """A variable that the scenario can't test: the reason, and the test that covers it."""
 
     why: str
     test: str
@@ -124,5 +124,5 @@ ALTERNATIVES: Mapping[str, object] = {
 
 def of(*classes: Change) -> dict[str, object]:
     """Return the values to test for variables of these classes."""
-    known = {name: row.change for daemon in TABLE for name, row in variables(daemon).items()}
-    return {name: value for name, value in ALTERNATIVES.items() if known.get(name, Change.ROLLS) in classes and not isinstance(value, Elsewhere)}
+    class_of = {name: row.change for daemon in TABLE for name, row in variables(daemon).items()}
+    return {name: value for name, value in ALTERNATIVES.items() if class_of.get(name, Change.ROLLS) in classes and not isinstance(value, Elsewhere)}

@@ -15,7 +15,7 @@ PREFIX = "canary-"
 _PATTERN = "[c]anary-"
 _SEARCHED = "searched to the end"
 FOLDERS = ("/etc", "/opt", "/root", "/home", "/run", "/tmp", "/var")
-# Container engines keep files with any mode in folders that only root can enter. The search as user nobody finds what others can read there.
+# Container engines keep files with any mode in folders that only root can enter. The search as user nobody finds the files that other users can read there.
 ENGINES = ("/var/lib/containers/", "/var/lib/docker/", "/var/lib/containerd/", "/run/containers/", "/run/containerd/", "/run/docker/", "/run/crun/", "/run/runc/")
 UNITS = ("horaemeta", "horaedb", "horaedb-meta-proxy", "horaedb-shard-keeper")
 NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups sh -c"
@@ -31,22 +31,22 @@ CHANGED: dict[str, object] = {
 
 def leaks(where: str, text: str) -> list[str]:
     """Return a message for each line that contains a secret."""
-    found = []
+    messages = []
     for line in text.splitlines():
         if PREFIX in line:
-            place = max(0, line.index(PREFIX) - _LONGEST // 2)
-            found.append("%s: ...%s..." % (where, line[place : place + _LONGEST]))
-    return found
+            start = max(0, line.index(PREFIX) - _LONGEST // 2)
+            messages.append("%s: ...%s..." % (where, line[start : start + _LONGEST]))
+    return messages
 
 
 def leaks_on(host: Any, folders: Sequence[str] = FOLDERS, units: Sequence[str] = UNITS) -> list[str]:
-    """Return the secrets on a host that users other than root and the service can read. `host` is testinfra's, with root's rights."""
-    found = leaks("the process list", host.check_output("ps axww -o args="))
-    found += leaks("systemctl show", host.check_output("systemctl show %s" % " ".join(units)))
-    found += leaks("the journal", host.check_output("journalctl --output=verbose --no-pager"))
-    found += ["%s can be read by anybody" % path for path in _as_nobody(host, "find %s -xdev -type f -readable -exec grep -l" % " ".join(folders))]
-    found += ["%s can be read by anybody" % path for path in _as_nobody(host, "find /proc -maxdepth 2 -name environ -readable -exec grep -l")]
-    return found + [sentence for line in _holders(host, folders) for sentence in _too_open(line)]
+    """Return the secrets on a host that users other than root and the service can read. `host` is a testinfra host with root access."""
+    messages = leaks("the process list", host.check_output("ps axww -o args="))
+    messages += leaks("systemctl show", host.check_output("systemctl show %s" % " ".join(units)))
+    messages += leaks("the journal", host.check_output("journalctl --output=verbose --no-pager"))
+    messages += ["%s can be read by anybody" % path for path in _as_nobody(host, "find %s -xdev -type f -readable -exec grep -l" % " ".join(folders))]
+    messages += ["%s can be read by anybody" % path for path in _as_nobody(host, "find /proc -maxdepth 2 -name environ -readable -exec grep -l")]
+    return messages + [sentence for line in _holders(host, folders) for sentence in _too_open(line)]
 
 
 def leaks_in_etcd(address: str) -> list[str]:

@@ -34,7 +34,7 @@ def pass_time(seconds: float, since: float | None = None) -> None:
 @dataclass(frozen=True)
 class Cluster:
     """The addresses of members and data nodes by inventory host. `http_port` belongs to the data nodes, `api_port` and `client_port` to the members.
-    `names`: HoraeMeta's names of data nodes that aren't the address with the default port, by inventory host.
+    `names`: HoraeMeta's name of a data node by inventory host, if it differs from the address with the default port.
     """
 
     members: Mapping[str, str]
@@ -104,8 +104,8 @@ class Cluster:
     def record(self) -> dict[int, str]:
         """Return the host of each shard, as recorded by the collection in the cluster's etcd."""
         url = "http://%s:%d/v3/kv/range" % (next(iter(self.members.values())), self.client_port)
-        found = post(url, {"key": base64.b64encode(RECORD.encode()).decode()})["kvs"]  # type: ignore[index]
-        return {int(shard): self.named[node] for shard, node in json.loads(base64.b64decode(found[0]["value"]))["shards"].items()}
+        entries = post(url, {"key": base64.b64encode(RECORD.encode()).decode()})["kvs"]  # type: ignore[index]
+        return {int(shard): self.named[node] for shard, node in json.loads(base64.b64decode(entries[0]["value"]))["shards"].items()}
 
     def problem(self) -> str | None:
         """Return why the cluster isn't healthy, or None: every shard must be mapped, and Ready on its data node."""
@@ -114,7 +114,7 @@ class Cluster:
             if set(view) != SHARDS:
                 return "the view has lost shards %s" % sorted(SHARDS - set(view))
             for host in self.nodes:
-                mapped = {shard for shard, where in view.items() if where == host}
+                mapped = {shard for shard, owner in view.items() if owner == host}
                 if (ready := self.ready(host)) != mapped:
                     return "%s is mapped to shards %s and serves %s" % (host, sorted(mapped), sorted(ready))
         except Refused as refused:

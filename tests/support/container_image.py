@@ -30,10 +30,10 @@ exec tar --create --dereference --exclude=*/test --exclude=*/idlelib --exclude=*
 def _base(programs: frozenset[pathlib.Path]) -> bytes:
     tag = image.ensure(recipe.default_distro())
     assert engine.why_unusable() is None
-    given = ["--volume=%s:/given/%s:ro" % (path, path.name) for path in programs]
-    done = subprocess.run(["docker", "run", "--rm", "--network=none", *given, tag, "sh", "-c", _TAR], capture_output=True, timeout=120, check=False)
-    assert done.returncode == 0, done.stderr.decode()
-    return done.stdout
+    volumes = ["--volume=%s:/given/%s:ro" % (path, path.name) for path in programs]
+    result = subprocess.run(["docker", "run", "--rm", "--network=none", *volumes, tag, "sh", "-c", _TAR], capture_output=True, timeout=120, check=False)
+    assert result.returncode == 0, result.stderr.decode()
+    return result.stdout
 
 
 def archive(folder: pathlib.Path, programs: Mapping[str, pathlib.Path], tag: str = "") -> str:

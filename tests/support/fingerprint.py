@@ -40,11 +40,11 @@ def take(hosts: Mapping[str, Host], without: Iterable[str] = ()) -> Fingerprint:
 
 def differences(before: Fingerprint, after: Fingerprint) -> list[str]:
     """Return the removed and added lines of all hosts; empty if nothing was changed."""
-    found = []
+    changed_lines = []
     for host in before:
-        found += ["%s: - %s" % (host, line) for line in sorted(before[host] - after[host])]
-        found += ["%s: + %s" % (host, line) for line in sorted(after[host] - before[host])]
-    return found
+        changed_lines += ["%s: - %s" % (host, line) for line in sorted(before[host] - after[host])]
+        changed_lines += ["%s: + %s" % (host, line) for line in sorted(after[host] - before[host])]
+    return changed_lines
 
 
 def _script(without: Iterable[str]) -> str:

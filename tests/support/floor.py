@@ -13,7 +13,7 @@ from tests.support.cluster import NAME, RECORD, Cluster
 from tests.support.inventory import hostvars
 from tests.support.rows import make
 
-# The checks of preflight: whether the host can be deployed, and what is installed already.
+# The checks of preflight: whether the host can be deployed, and what is already installed.
 _HOST = """
 id -u
 python3 -c 'import sys; print(sys.version_info)'
@@ -60,7 +60,7 @@ for node in %(nodes)s; do sql $node "SELECT value FROM %(table)s"; done
 """
 
 
-# Runs like an operator's, with priority over other processes. Without root, nice only prints a warning.
+# The prefix for commands that must run as they would for an operator, with priority over other processes. Without root, nice only prints a warning.
 FIRST = ("env", "HORAE_COLLECTS_GARBAGE=1", "nice", "-n", "-10")
 
 
@@ -69,7 +69,7 @@ class Floor:
 
     def __init__(self, cluster: Cluster, inventory: pathlib.Path, sockets: pathlib.Path) -> None:
         values = hostvars(inventory)
-        words = {
+        placeholders = {
             "cluster": NAME,
             "record": base64.b64encode(RECORD.encode()).decode(),
             "members": " ".join(cluster.members.values()),
@@ -79,14 +79,14 @@ class Floor:
             # Created once and kept, like the collection's own table.
             "table": make(cluster, "floor"),
         }
-        look = _LOOK % words
-        first = next(iter(cluster.members))
+        cluster_checks = _LOOK % placeholders
+        first_member = next(iter(cluster.members))
         daemons = dict.fromkeys(cluster.members, _MEMBER) | dict.fromkeys(cluster.nodes, _NODE)
         self._rounds = [
             dict.fromkeys(daemons, _HOST),
-            {first: look},
+            {first_member: cluster_checks},
             daemons,
-            {first: "sleep 0.5\n".join([look] * 3) + PROOF % words},
+            {first_member: "sleep 0.5\n".join([cluster_checks] * 3) + PROOF % placeholders},
         ]
         self._ssh = {host: ssh(values[host], sockets) for host in daemons}
 
@@ -103,7 +103,7 @@ class Floor:
             for host, script in scripts.items()
         }
         for host, process in running.items():
-            output, _nothing = process.communicate(timeout=60)
+            output, _stderr = process.communicate(timeout=60)
             assert process.returncode == 0, "the floor script ended with %d on %s:\n%s" % (process.returncode, host, output)
 
 

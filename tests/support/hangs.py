@@ -50,20 +50,20 @@ class Hangs:
         `least`: the minimum number of hangs, if the elected members aren't known in advance. Earlier cures are deleted, because a member isn't cured
         repeatedly. `restarted`: a member whose planned restart may end its hang before a cure does.
         """
-        made: list[Any] = []
+        recorded_cures: list[Any] = []
         self._keys.delete_below(CURES)
         for host in hosts:
             self._on(host).check_output("mkdir -p %s && printf next > %s/hang && chown -R horaemeta: %s" % (_NEXT, _NEXT, _NEXT))
         try:
-            yield made
+            yield recorded_cures
         finally:
-            left = [host for host in hosts if self._on(host).run("rm %s/hang" % _NEXT).rc == 0]
-        made += [cure for _key, cure in sorted(self.cures().items())]
-        print("cures: %s" % json.dumps(made))
-        assert len(hosts) - len(left) >= (least or len(hosts)), "there was no election of %s, so this proves nothing" % left
-        cured = {cure["member"] for cure in made}
-        elected = set(hosts) - set(left)
-        assert elected - {restarted} <= cured <= elected or CHANCE, (made, left)
+            not_elected = [host for host in hosts if self._on(host).run("rm %s/hang" % _NEXT).rc == 0]
+        recorded_cures += [cure for _key, cure in sorted(self.cures().items())]
+        print("cures: %s" % json.dumps(recorded_cures))
+        assert len(hosts) - len(not_elected) >= (least or len(hosts)), "there was no election of %s, so this proves nothing" % not_elected
+        cured = {cure["member"] for cure in recorded_cures}
+        elected = set(hosts) - set(not_elected)
+        assert elected - {restarted} <= cured <= elected or CHANCE, (recorded_cures, not_elected)
 
     def elect(self, host: str) -> None:
         """Move the leadership to this member without waiting for the result."""

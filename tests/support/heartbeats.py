@@ -77,20 +77,20 @@ def names(count: int) -> Iterator[str]:
 async def send(urls: Sequence[str], cluster: str, count: int, period: float, seconds: float) -> None:
     channels = [grpc.aio.insecure_channel(urlsplit(url).netloc) for url in urls]
     calls = [channel.unary_unary(METHOD) for channel in channels]
-    seen: Counter[str] = Counter()
+    outcomes: Counter[str] = Counter()
     stop = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop.set)
     nodes = [Node(name, cluster, period, index) for index, name in enumerate(names(count))]
-    tasks = [asyncio.create_task(node.run(calls, period * index / count, seen)) for index, node in enumerate(nodes)]
+    tasks = [asyncio.create_task(node.run(calls, period * index / count, outcomes)) for index, node in enumerate(nodes)]
     end = asyncio.get_running_loop().time() + seconds if seconds else float("inf")
     while not stop.is_set() and asyncio.get_running_loop().time() < end:
         try:
             await asyncio.wait_for(stop.wait(), min(10.0, end - asyncio.get_running_loop().time()))
         except asyncio.TimeoutError:
-            sys.stdout.write(", ".join("%s %d" % pair for pair in sorted(seen.items())) + "\n")
+            sys.stdout.write(", ".join("%s %d" % pair for pair in sorted(outcomes.items())) + "\n")
             sys.stdout.flush()
-            seen.clear()
+            outcomes.clear()
     for task in tasks:
         task.cancel()
     await asyncio.gather(*tasks, return_exceptions=True)
@@ -105,8 +105,8 @@ def main() -> None:
     parser.add_argument("--names", type=int, default=50, help="how many data nodes")
     parser.add_argument("--period", type=float, default=2.0, help="seconds between two heartbeats of one")
     parser.add_argument("--seconds", type=float, default=0.0, help="when to end; 0: at a signal")
-    chosen = parser.parse_args()
-    asyncio.run(send(chosen.members, chosen.cluster, chosen.names, chosen.period, chosen.seconds))
+    arguments = parser.parse_args()
+    asyncio.run(send(arguments.members, arguments.cluster, arguments.names, arguments.period, arguments.seconds))
 
 
 if __name__ == "__main__":

@@ -32,8 +32,8 @@ FOREIGN: dict[str, object] = {
 
 def agreed(answers: Sequence[str | None], members: int) -> str | None:
     """Return the member that more than half of all members report as leader."""
-    named = Counter(name for name in answers if name)
-    name, votes = named.most_common(1)[0] if named else (None, 0)
+    vote_counts = Counter(name for name in answers if name)
+    name, votes = vote_counts.most_common(1)[0] if vote_counts else (None, 0)
     return name if votes > members // 2 else None
 
 
@@ -47,7 +47,7 @@ def _named_by(cluster: Cluster, address: str) -> str | None:
         url = str(get("http://%s:8080/debug/leader" % address, timeout=0.5)["data"])  # type: ignore[index]
     except (Refused, KeyError, TypeError):
         return None
-    return next((host for host, where in cluster.members.items() if url == "http://%s:2379" % where), None)
+    return next((host for host, member_address in cluster.members.items() if url == "http://%s:2379" % member_address), None)
 
 
 class Keys:
@@ -58,18 +58,18 @@ class Keys:
 
     def _request(self, path: str, body: dict[str, object]) -> dict[str, Any]:
         """Send a request to the first member that answers."""
-        silent = Refused("there is no member")
+        last_error = Refused("there is no member")
         for address in self._cluster.members.values():
             try:
                 return dict(post("http://%s:2379/v3/%s" % (address, path), body))  # type: ignore[call-overload, no-any-return]
             except Refused as refused:
-                silent = refused
-        raise silent
+                last_error = refused
+        raise last_error
 
     def below(self, prefix: str) -> dict[str, Any]:
         """Return the JSON values of all keys with this prefix, by the rest of the key."""
-        found = self._request("kv/range", _below(prefix)).get("kvs", [])
-        return {_text(entry["key"])[len(prefix) :]: json.loads(_text(entry["value"])) for entry in found}
+        entries = self._request("kv/range", _below(prefix)).get("kvs", [])
+        return {_text(entry["key"])[len(prefix) :]: json.loads(_text(entry["value"])) for entry in entries}
 
     def delete_below(self, prefix: str) -> None:
         self._request("kv/deleterange", _below(prefix))
@@ -86,15 +86,15 @@ class Keys:
     def record_elsewhere(self, shard: int, host: str) -> None:
         """Change the record as if the data node on `host` had had the shard."""
         [record] = self.below(RECORD).values()
-        [name] = [name for name, where in self._cluster.named.items() if where == host]
+        [name] = [name for name, node_host in self._cluster.named.items() if node_host == host]
         record["shards"][str(shard)] = name
         self._request("kv/put", {"key": _base64(RECORD), "value": _base64(json.dumps(record))})
 
     def shard_locks(self) -> dict[int, int]:
         """Return the remaining seconds of each shard's lock."""
         prefix = "/horaedb/%s/shards/" % NAME
-        found = self._request("kv/range", _below(prefix)).get("kvs", [])
-        return {int(_text(entry["key"])[len(prefix) :]): int(self._request("lease/timetolive", {"ID": entry["lease"]}).get("TTL", 0)) for entry in found}
+        locks = self._request("kv/range", _below(prefix)).get("kvs", [])
+        return {int(_text(entry["key"])[len(prefix) :]): int(self._request("lease/timetolive", {"ID": entry["lease"]}).get("TTL", 0)) for entry in locks}
 
     def journal(self) -> list[Any]:
         """Return the journal, oldest entry first."""
@@ -105,7 +105,7 @@ class Keys:
         return dict(self.below(DOWNTIMES).get("", {}))
 
     def topology_type(self) -> str:
-        [entry] = [one for one in get(self._api("clusters"))["data"] if one["Name"] == NAME]  # type: ignore[index]
+        [entry] = [cluster for cluster in get(self._api("clusters"))["data"] if cluster["Name"] == NAME]  # type: ignore[index]
         return str(entry["TopologyType"])
 
     def view(self) -> dict[int, str]:
@@ -116,16 +116,16 @@ class Keys:
     def differs(self, view: dict[int, str]) -> str | None:
         """Return how the shard map differs from `view`, or None."""
         try:
-            found = self.view()
+            current = self.view()
         except Refused as refused:
             return str(refused)
-        return None if found == view else "the view is %s instead of %s" % (found, view)
+        return None if current == view else "the view is %s instead of %s" % (current, view)
 
     def _api(self, path: str) -> str:
-        who = leader(self._cluster)
-        if who is None:
+        leader_host = leader(self._cluster)
+        if leader_host is None:
             raise Refused("the members don't agree who leads")
-        return "http://%s:8080/api/v1/%s" % (self._cluster.members[who], path)
+        return "http://%s:8080/api/v1/%s" % (self._cluster.members[leader_host], path)
 
     def problem(self) -> str | None:
         """Return what an operation has left behind in etcd, or None."""

@@ -38,13 +38,13 @@ CONTROLLERS_OWN = (
 MODULES = "--uid root --exact --full /usr/bin/python3"
 # Seconds. Slightly more than operation_timeout, 120 s, the longest time that a module waits.
 LONGEST_WAIT = 130
-# More than any of the runs has, to end a loop that makes no progress.
+# More tasks than any run has, to end a loop that makes no progress.
 TASKS_AT_MOST = 80
 
 MEMBER_DAEMONS = ("horaemeta",)
 NODE_DAEMONS = ("horaedb-meta-proxy", "horaedb")
 
-# The arguments kill_at and kill_after of playbook.run -> the run
+# Starts a run, given the arguments kill_at and kill_after of playbook.run.
 Start = Callable[[Callable[[str], bool], float], Run]
 
 # Python loads this on a host. It kills a module that calls the function, and removes itself.
@@ -136,9 +136,9 @@ def at_every_task(start: Start, play: str = "") -> Iterator[str]:
 
 def at_some_tasks(start: Start, numbers: Sequence[int], seed: int = SEED) -> Iterator[str]:
     """Start a run for each of these tasks and kill it there. Stops early if a run has fewer tasks and completes."""
-    dice = random.Random(seed)
+    rng = random.Random(seed)
     for number in numbers:
-        moment = dice.choice(MOMENTS)
+        moment = rng.choice(MOMENTS)
         run = start(at_task(number), moment)
         if run.rc == 0:
             return
@@ -153,15 +153,15 @@ def killed_at(run: Run) -> str:
 
 def chosen(output: str, default: int, environment: Mapping[str, str] = os.environ, seed: int = SEED) -> list[int]:
     """Select the numbers of the tasks at which to kill, from the output of a complete run. The selection is the same each time."""
-    wanted = environment.get(VARIABLE) or str(default)
-    if wanted == "all":
+    count = environment.get(VARIABLE) or str(default)
+    if count == "all":
         # The output may come from check mode, which has fewer tasks. at_some_tasks stops when there are no more.
         return list(range(1, TASKS_AT_MOST + 1))
     tasks = [line for line in output.splitlines() if contacts_a_host(line)]
     # A run that is killed before it has the lock leaves neither a lock nor a journal entry.
     first = next((number for number, task in enumerate(tasks, 2) if LOCKS in task), 1)
     numbers = range(first, len(tasks) + 1)
-    return sorted(random.Random("%d %d" % (seed, len(tasks))).sample(numbers, min(int(wanted), len(numbers))))
+    return sorted(random.Random("%d %d" % (seed, len(tasks))).sample(numbers, min(int(count), len(numbers))))
 
 
 def daemons(
@@ -173,19 +173,19 @@ def daemons(
 
 def half_done(on: Callable[[str], Any], places: Sequence[tuple[str, str]]) -> list[str]:
     """Return what an interrupted run has left behind on the hosts for each daemon, and modules that are still running."""
-    found = []
+    problems = []
     for host, name in places:
         root = "/opt/" + name
         running = process(on(host), name).generation
         # A module that is still running holds the lock and has temporary files that begin with a dot.
-        look = "find %s -name '.*' ! -name .lock -o -name staged; flock --nonblock %s/.lock true || echo locked"
-        left = on(host).run(look % (root, root))
+        command = "find %s -name '.*' ! -name .lock -o -name staged; flock --nonblock %s/.lock true || echo locked"
+        leftovers = on(host).run(command % (root, root))
         unit = on(host).file("/etc/systemd/system/%s.service" % name).content_string
         current = on(host).file(root + "/current").linked_to
-        found += ["%s: %s" % (host, line) for line in left.stdout.splitlines()]
+        problems += ["%s: %s" % (host, line) for line in leftovers.stdout.splitlines()]
         if "Environment=HORAE_GENERATION=%s\n" % running not in unit or not current.endswith("/" + running):
-            found.append("%s: %s runs %s, current is %s, and the unit contains:\n%s" % (host, name, running, current, unit))
-    return found + [one for one in (still_at_work(on, host) for host in dict(places)) if one]
+            problems.append("%s: %s runs %s, current is %s, and the unit contains:\n%s" % (host, name, running, current, unit))
+    return problems + [problem for problem in (still_at_work(on, host) for host in dict(places)) if problem]
 
 
 # A module whose program was cut off because the controller died while sending it. Python prints the incomplete line, most of the program, and blocks
@@ -204,10 +204,10 @@ def still_at_work(on: Callable[[str], Any], host: str) -> str | None:
     """Return the modules of a killed run that are still running after the longest time that a module may wait, or None."""
 
     def problem() -> str | None:
-        found = on(host).run(AT_WORK).stdout.strip()
+        modules = on(host).run(AT_WORK).stdout.strip()
         # Details for finding out what the module is waiting for.
-        more = "for pid in $(pgrep %s); do ls -l /proc/$pid/fd; cat /proc/$pid/syscall; done; ps -e -o pid,ppid,etimes,wchan:20,args --forest" % MODULES
-        return "a module is still at work:\n%s\n%s" % (found, on(host).run(more).stdout) if found else None
+        details = "for pid in $(pgrep %s); do ls -l /proc/$pid/fd; cat /proc/$pid/syscall; done; ps -e -o pid,ppid,etimes,wchan:20,args --forest" % MODULES
+        return "a module is still at work:\n%s\n%s" % (modules, on(host).run(details).stdout) if modules else None
 
     try:
         until(problem, LONGEST_WAIT, 1)

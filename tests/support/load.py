@@ -121,18 +121,18 @@ class Writer:
 
     def _problem(self, table: str, written: Written) -> str | None:
         """Read through any node that answers: the rows always come from the table's owner."""
-        silent: Refused = NoAnswer("no node")
+        last_error: Refused = NoAnswer("no node")
         for host in self._cluster.nodes:
             try:
                 rows = sql(self._cluster.sql(host), "SELECT value FROM %s" % table, timeout=10)["rows"]
             except NoAnswer as error:
-                silent = error
+                last_error = error
                 continue
             except Refused as refused:
                 return str(refused)
             problem = written.problem([int(row["value"]) for row in rows])  # type: ignore[attr-defined]
             return "table %s %s" % (table, problem) if problem else None
-        return str(silent)
+        return str(last_error)
 
 
 @dataclass(frozen=True)
@@ -147,9 +147,9 @@ class Change:
 
 def changes(samples: Sequence[tuple[float, str | None]]) -> list[Change]:
     """Return the changes of leader. Times without a leader belong to the change around them."""
-    known = [(at, who) for at, who in samples if who is not None]
+    with_leader = [(at, host) for at, host in samples if host is not None]
     return [
-        Change(left, arrived, before, after) for (left, before), (arrived, after) in itertools.pairwise(known) if before != after
+        Change(left, arrived, before, after) for (left, before), (arrived, after) in itertools.pairwise(with_leader) if before != after
     ]
 
 
@@ -201,7 +201,7 @@ class Phase:
     leaders: list[tuple[float, str | None]] = field(default_factory=list)
 
     def longest(self) -> float:
-        return max((seconds for found in self.outages.values() for seconds in found), default=0.0)
+        return max((seconds for durations in self.outages.values() for seconds in durations), default=0.0)
 
     def assert_moved(self, moves: int, failed: int) -> None:
         """Check the number of changes of the leader and the failed reads per change. Random hangs cause more of both, so they disable the check."""
@@ -212,9 +212,9 @@ class Phase:
 
     def record(self) -> dict[str, object]:
         """Return the figures without the raw data."""
-        found = asdict(self)
-        del found["attempts"], found["leaders"]
-        return found
+        figures = asdict(self)
+        del figures["attempts"], figures["leaders"]
+        return figures
 
     def assert_one_at_a_time(self, longest: float) -> None:
         """Check that the tables of two nodes were never unavailable at once, and none for too long.
@@ -222,10 +222,10 @@ class Phase:
         """
         if hangs.CHANCE:
             return
-        own = {host: found.own for host, found in split(self.attempts).items()}
-        away = sorted((one.began, one.ended, host) for host, found in own.items() for one in found)
+        own = {host: downtime.own for host, downtime in split(self.attempts).items()}
+        away = sorted((outage.began, outage.ended, host) for host, downtime in own.items() for outage in downtime)
         assert too_long([ended - began for began, ended, _host in away], longest) == [], away
-        for (_, ended, host), (began, _, other) in itertools.pairwise(one for one in away if one[1] - one[0] > ROUTED):
+        for (_, ended, host), (began, _, other) in itertools.pairwise(outage for outage in away if outage[1] - outage[0] > ROUTED):
             assert host == other or ended <= began, "the tables of %s and %s were unavailable at the same time" % (other, host)
 
 
@@ -237,21 +237,21 @@ TOGETHER = 0.4
 
 @dataclass(frozen=True)
 class Away:
-    """The outages of one data node. `shared`: the tables of all other nodes were unavailable too. `own`: all others."""
+    """The outages of one data node. `shared`: the tables of all other nodes were unavailable too. `own`: its other outages."""
 
     own: list[Outage]
     shared: list[Outage]
 
 
 def split(attempts: Sequence[Attempt]) -> dict[str, Away]:
-    found = {host: outages([one for one in attempts if one.what == host]) for host in sorted({one.what for one in attempts})}
+    by_host = {host: outages([item for item in attempts if item.what == host]) for host in sorted({item.what for item in attempts})}
 
     def shared(host: str, outage: Outage) -> bool:
-        others = [ones for other, ones in found.items() if other != host]
-        return outage.seconds <= ROUTED and bool(others) and all(any(_overlap(outage, one) for one in ones) for ones in others)
+        others = [spans for other, spans in by_host.items() if other != host]
+        return outage.seconds <= ROUTED and bool(others) and all(any(_overlap(outage, item) for item in spans) for spans in others)
 
     return {
-        host: Away([one for one in ones if not shared(host, one)], [one for one in ones if shared(host, one)]) for host, ones in found.items()
+        host: Away([item for item in spans if not shared(host, item)], [item for item in spans if shared(host, item)]) for host, spans in by_host.items()
     }
 
 
@@ -262,17 +262,17 @@ def _overlap(one: Outage, other: Outage) -> bool:
 def moves(attempts: Sequence[Attempt], leaders: Sequence[tuple[float, str | None]]) -> list[Move]:
     """Return the failed reads that began with each change of leader. Reads that failed before have another cause."""
     away = split(attempts)
-    found = []
+    leader_moves = []
     for change in changes(leaders):
-        failed = [_failed(change, [one for one in attempts if one.what == host], away[host].shared) for host in away]
-        found.append(Move(change.before, change.after, max(failed, default=0)))
-    return found
+        failed = [_failed(change, [attempt for attempt in attempts if attempt.what == host], away[host].shared) for host in away]
+        leader_moves.append(Move(change.before, change.after, max(failed, default=0)))
+    return leader_moves
 
 
 def _failed(change: Change, attempts: Sequence[Attempt], shared: Sequence[Outage]) -> int:
     """Return the number of failed reads of one table that belong to a change of leader."""
-    begun = [one for one in shared if change.left - BEFORE_A_MOVE <= one.began <= change.arrived + AFTER_A_MOVE]
-    return sum(1 for one in attempts if one.error and any(outage.began <= one.at <= outage.ended for outage in begun))
+    begun = [item for item in shared if change.left - BEFORE_A_MOVE <= item.began <= change.arrived + AFTER_A_MOVE]
+    return sum(1 for item in attempts if item.error and any(outage.began <= item.at <= outage.ended for outage in begun))
 
 
 class Figures:
@@ -325,7 +325,7 @@ class Load:
         phase.reads, phase.failed_reads = len(reader.attempts), len(reader.failures())
         phase.rows = self.writer.acknowledged - acknowledged
         phase.unacknowledged = self.writer.sent - sent - phase.rows
-        phase.outages = {host: [round(one.seconds, 1) for one in reader.outages(host)] for host in self._cluster.nodes}
+        phase.outages = {host: [round(outage.seconds, 1) for outage in reader.outages(host)] for host in self._cluster.nodes}
         phase.moves = moves(reader.attempts, leaders.samples)
         print(phase.record())
         if self._figures is not None:

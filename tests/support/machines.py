@@ -49,7 +49,9 @@ class Machines:
     def __init__(self, inventory: pathlib.Path) -> None:
         self.addresses: Mapping[str, str] = {name: values["ansible_host"] for name, values in hostvars(inventory).items()}
         self._containers = {
-            one.host: Lab(one.lab).container(one.host) for one in lab_hosts.containers() if one.is_ours() and one.address == self.addresses.get(one.host)
+            entry.host: Lab(entry.lab).container(entry.host)
+            for entry in lab_hosts.containers()
+            if entry.is_ours() and entry.address == self.addresses.get(entry.host)
         }
 
     @functools.cached_property
@@ -181,15 +183,15 @@ class Machines:
         All containers share the kernel's clock, so only Python's functions are replaced: this affects the simulators, the keeper and
         the modules. etcd and real daemons keep the correct time, as do all monotonic clocks, just as on a host with a wrong clock.
         """
-        words = "PYTHONPATH=/opt/another-time"
+        assignment = "PYTHONPATH=/opt/another-time"
         self._write(host, "/opt/another-time/sitecustomize.py", _ANOTHER_TIME % seconds)
-        host_time = int(self.on(host).check_output("%s python3 -c 'import time; print(int(time.time()))'" % words))
+        host_time = int(self.on(host).check_output("%s python3 -c 'import time; print(int(time.time()))'" % assignment))
         assert abs(host_time - int(self.on(host).check_output("date +%s")) - seconds) <= 2, "the time of %s can't be changed" % host
         session = "/etc/ssh/sshd_config.d/another-time.conf"
         files = [_DROP_IN % unit + "/another-time.conf" for unit in units]
-        self._write(host, session, "SetEnv %s\n" % words)
+        self._write(host, session, "SetEnv %s\n" % assignment)
         for path in files:
-            self._write(host, path, "[Service]\nEnvironment=%s\n" % words)
+            self._write(host, path, "[Service]\nEnvironment=%s\n" % assignment)
         # Ansible's open connections still have the old environment.
         renew = "systemctl daemon-reload && systemctl restart ssh && { pkill --full '^sshd: root' || :; }"
         self.on(host).check_output(renew)

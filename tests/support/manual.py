@@ -12,7 +12,7 @@ from tests.support.playbook import ROOT
 PAGES = (ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")))
 # The line before a block, its language and its content.
 _BLOCK = re.compile(r"^(?:(.+)\n)?\n *```(\w+)\n((?:.*\n)*?) *```\n", re.MULTILINE)
-# A line such as "`inventory/hosts.yml`:" names the file that the block is.
+# A line such as "`inventory/hosts.yml`:" names the file that the block shows.
 _FILE = re.compile(r"`([\w/.]+\.(?:yml|cfg))`[^`]*:$")
 _ADDRESS = re.compile(r"192\.0\.2\.\d+")
 

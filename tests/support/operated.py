@@ -41,7 +41,7 @@ def machines(inventory: Path) -> Machines:
 
 @pytest.fixture(scope="session")
 def on(machines: Machines) -> Callable[[str], Any]:
-    """Use the container engine instead of ssh, as in the other scenarios, because hosts are rebooted here."""
+    """Reach the hosts through the container engine, because they are rebooted here. The other scenarios use ssh."""
     return machines.on
 
 

@@ -15,7 +15,7 @@ from tests.support.site import Site, Variables
 
 # Maps (inventory host, unit) to the unit's process.
 Processes = Mapping[tuple[str, str], Process]
-# Only ends a playbook that hangs. On a slow machine, at low priority, a roll of six hosts can take seven minutes.
+# This limit is only meant to end a playbook that hangs. On a slow machine, at low priority, a roll of six hosts can take seven minutes.
 TIMEOUT = 900
 # Playbooks that don't apply changes of the inventory.
 LOOKING = ("status", "preflight", "plan", "report")
@@ -109,5 +109,5 @@ def once(*words: str, do: Callable[[], object]) -> Callable[[str], bool]:
 def processes(on: Callable[[str], Any], places: Sequence[tuple[str, str]]) -> Processes:
     """Return the processes of all units. The hosts are read one after the other, because the engine's command is fast and there are only two cores."""
     hosts = dict.fromkeys(host for host, _unit in places)
-    found = {host: services.processes_on(on(host), [unit for where, unit in places if where == host]) for host in hosts}
-    return {(host, unit): found[host][unit] for host, unit in places}
+    by_host = {host: services.processes_on(on(host), [unit for unit_host, unit in places if unit_host == host]) for host in hosts}
+    return {(host, unit): by_host[host][unit] for host, unit in places}

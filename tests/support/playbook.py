@@ -39,7 +39,7 @@ class Run:
         return sum(counts["changed"] for counts in self.recap.values())
 
     def on(self, host: str) -> int:
-        return sum(count for (where, _module), count in self.executions.items() if where == host)
+        return sum(count for (target, _module), count in self.executions.items() if target == host)
 
 
 def run(
@@ -64,11 +64,11 @@ def run(
     if variables:
         command += ["--extra-vars", json.dumps(dict(variables))]
     with tempfile.NamedTemporaryFile("r", prefix="horae-count-") as log:
-        surroundings = dict(os.environ, ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"), ANSIBLE_FORCE_COLOR="0", ANSIBLE_NOCOLOR="1")
-        surroundings.update(PYTHONPATH=str(COUNTING), HORAE_COUNT=log.name, PYTHONUNBUFFERED="1", **(environment or {}))
+        process_env = dict(os.environ, ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"), ANSIBLE_FORCE_COLOR="0", ANSIBLE_NOCOLOR="1")
+        process_env.update(PYTHONPATH=str(COUNTING), HORAE_COUNT=log.name, PYTHONUNBUFFERED="1", **(environment or {}))
         started = time.monotonic()
         process = subprocess.Popen(
-            command, cwd=cwd, env=surroundings, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, start_new_session=True
+            command, cwd=cwd, env=process_env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, start_new_session=True
         )
         assert process.stdout is not None
         lines: list[str] = []

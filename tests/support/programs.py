@@ -44,7 +44,7 @@ def number(path: pathlib.Path) -> str:
 def later(folder: pathlib.Path, step: int) -> dict[str, pathlib.Path]:
     """Build working programs that are `step` versions later than the given ones."""
     folder.mkdir(exist_ok=True)
-    made = {}
+    built = {}
     for name, path in given().items():
         target = folder / name
         if is_simulator(path):
@@ -52,10 +52,10 @@ def later(folder: pathlib.Path, step: int) -> dict[str, pathlib.Path]:
         else:
             target.write_bytes(_copy(path, step))
         target.chmod(0o755)
-        made[name] = target
-        if now := number(path):
-            assert number(target) == _later(now, step), "%s reports version %s" % (target, number(target))
-    return made
+        built[name] = target
+        if version := number(path):
+            assert number(target) == _later(version, step), "%s reports version %s" % (target, number(target))
+    return built
 
 
 def broken(folder: pathlib.Path, flavour: str) -> dict[str, pathlib.Path]:
@@ -74,7 +74,7 @@ def digest(path: pathlib.Path) -> str:
 
 
 def running(host: Any, daemon: str) -> str:
-    """Return the digest of the binary that the running process was started from. `daemon`: horaemeta or horaedb. `host` is testinfra's."""
+    """Return the digest of the binary that the running process was started from. `daemon`: horaemeta or horaedb. `host` is a testinfra host."""
     path = "/opt/%s/generations/%s/%s-server" % (daemon, process(host, daemon).generation, daemon)
     return str(host.check_output("sha256sum %s", path).split()[0])
 
@@ -82,8 +82,8 @@ def running(host: Any, daemon: str) -> str:
 def _copy(path: pathlib.Path, step: int) -> bytes:
     """Append bytes after the end of the ELF file, where they have no effect. The new version number must have the same length, so that nothing moves."""
     content = path.read_bytes() + b"later by %d" % step
-    if now := number(path):
-        content = content.replace(now.encode(), _later(now, step).encode())
+    if version := number(path):
+        content = content.replace(version.encode(), _later(version, step).encode())
     return content
 
 

@@ -81,10 +81,10 @@ class Registry:
         # Push the image unchanged, to keep its digest.
         options = ["--all", "--preserve-digests", "--dest-tls-verify=false", *login]
         target = "docker://%s/%s:%s" % (self.host, name, tag)
-        done = subprocess.run(
+        result = subprocess.run(
             ["skopeo", "copy", "--quiet", *options, "oci:%s" % layout.path, target], capture_output=True, text=True, timeout=60, check=False
         )
-        assert done.returncode == 0, done.stderr
+        assert result.returncode == 0, result.stderr
         return "%s@%s" % (target, layout.top[0]["digest"])
 
     def blob(self, digest: str) -> Path:
@@ -106,8 +106,8 @@ def image(folder: Path, name: str, program: Path) -> oci.Layout:
     """Build an image like upstream's: the program is between a larger layer and a layer without effect."""
     layout = oci.Layout(folder)
     base = oci.layer(oci.folder("usr"), oci.folder("usr/bin"), oci.member("usr/lib/large", os.urandom(2_000_000), mode=0o644))
-    own = oci.layer(oci.member("usr/bin/" + name, program.read_bytes()))
-    layout.image([base, own, oci.layer(oci.member("etc/entrypoint", b"never executed"))])
+    program_layer = oci.layer(oci.member("usr/bin/" + name, program.read_bytes()))
+    layout.image([base, program_layer, oci.layer(oci.member("etc/entrypoint", b"never executed"))])
     return layout
 
 
@@ -161,5 +161,5 @@ def cut(registry: Registry, limit: int) -> Iterator[Cut]:
 
 def variables(references: Mapping[str, str]) -> dict[str, object]:
     """Return the inventory variables for images, given by program name."""
-    named = {"horaemeta-server": "horaemeta_binary", "horaedb-server": "horaedb_binary"}
-    return {"horaedb_cluster_registry_tls_verify": False, **{named[name]: reference for name, reference in references.items()}}
+    variable_of = {"horaemeta-server": "horaemeta_binary", "horaedb-server": "horaedb_binary"}
+    return {"horaedb_cluster_registry_tls_verify": False, **{variable_of[name]: reference for name, reference in references.items()}}

@@ -24,27 +24,27 @@ def make(cluster: Cluster, table: str) -> str:
 
 def spread(cluster: Cluster, prefix: str, each: int = 1) -> dict[str, list[str]]:
     """Return `each` tables on every data node, and create tables until there are enough."""
-    found: dict[str, list[str]] = {host: [] for host in cluster.nodes}
+    by_host: dict[str, list[str]] = {host: [] for host in cluster.nodes}
     entry_node = next(iter(cluster.nodes))
     for number in range(_TABLES_AT_MOST * each):
         table = make(cluster, "%s%d" % (prefix, number))
-        found[_owner(cluster, entry_node, table)].append(table)
-        if all(len(tables) >= each for tables in found.values()):
-            return {host: tables[:each] for host, tables in found.items()}
-    raise AssertionError("too few tables got to some node: %s" % found)
+        by_host[_owner(cluster, entry_node, table)].append(table)
+        if all(len(tables) >= each for tables in by_host.values()):
+            return {host: tables[:each] for host, tables in by_host.items()}
+    raise AssertionError("too few tables got to some node: %s" % by_host)
 
 
 def read(cluster: Cluster, owner: str, table: str) -> object:
     """Count the rows of a table through another node than its owner.
     Like a client with several addresses, skip nodes that don't answer, but raise other errors.
     """
-    silent = NoAnswer()
+    last_error = NoAnswer()
     for host in [host for host in cluster.nodes if host != owner] or [owner]:
         try:
             return sql(cluster.sql(host), "SELECT count(value) FROM %s" % table)
         except NoAnswer as error:
-            silent = error
-    raise silent
+            last_error = error
+    raise last_error
 
 
 class Rows:

@@ -1,4 +1,4 @@
-"""Read the state of the daemons on a host from systemd and the kernel. `host` is testinfra's."""
+"""Read the state of the daemons on a host from systemd and the kernel. `host` is a testinfra host."""
 
 from __future__ import annotations
 
@@ -53,8 +53,8 @@ def events(host: Any, unit: str, since: float = 0.0) -> list[Event]:
     journal = host.check_output("journalctl --unit=%s --output=json --no-pager", unit)
     entries = [json.loads(line) for line in journal.splitlines()]
     # The journal doesn't contain the daemons' output, and systemd's other messages don't start with one of these words.
-    found = [Event(int(entry["__MONOTONIC_TIMESTAMP"]) / 1e6, str(entry["MESSAGE"]).split(" ", 1)[0]) for entry in entries]
-    return [event for event in found if event.at > since and event.what in ("Starting", "Started", "Stopping", "Stopped")]
+    all_events = [Event(int(entry["__MONOTONIC_TIMESTAMP"]) / 1e6, str(entry["MESSAGE"]).split(" ", 1)[0]) for entry in entries]
+    return [event for event in all_events if event.at > since and event.what in ("Starting", "Started", "Stopping", "Stopped")]
 
 
 # HoraeMeta logs this when it crashes because a heartbeat arrives before its start is complete.
@@ -72,16 +72,20 @@ def restarts(on: Callable[[str], Any], hosts: Iterable[str], unit: str, since: f
     """Return the restarts in their order. Fails if a unit did more than stop and start once.
     A starting member sometimes crashes because a heartbeat arrives too early. systemd then starts it again, once for each crash in its log.
     """
-    found = []
+    unit_restarts = []
     for host in hosts:
-        what = [event for event in events(on(host), unit, since) if event.what in ("Stopping", "Started")]
-        if what:
-            names = [event.what for event in what]
-            words = ("grep --count --fixed-strings %s /var/log/horaemeta/horaemeta.log", TOO_EARLY)
-            deaths = int(on(host).run(*words).stdout) if unit == "horaemeta" and names[2:] else 0
-            assert names in (["Stopping"] + ["Started"] * (1 + died) for died in range(deaths + 1)), "%s on %s: %s" % (unit, host, what)
-            found.append(Restart(host, what[0].at, what[-1].at))
-    return sorted(found, key=lambda restart: restart.stopping)
+        unit_events = [event for event in events(on(host), unit, since) if event.what in ("Stopping", "Started")]
+        if unit_events:
+            names = [event.what for event in unit_events]
+            command = ("grep --count --fixed-strings %s /var/log/horaemeta/horaemeta.log", TOO_EARLY)
+            deaths = int(on(host).run(*command).stdout) if unit == "horaemeta" and names[2:] else 0
+            assert names in (["Stopping"] + ["Started"] * (1 + died) for died in range(deaths + 1)), "%s on %s: %s" % (
+                unit,
+                host,
+                unit_events,
+            )
+            unit_restarts.append(Restart(host, unit_events[0].at, unit_events[-1].at))
+    return sorted(unit_restarts, key=lambda restart: restart.stopping)
 
 
 def assert_in_turn(done: Iterable[Restart]) -> None:

@@ -47,8 +47,8 @@ def _request(url: str, body: object, timeout: float) -> tuple[int, bytes]:
     with socket.create_connection((parts.hostname, parts.port), timeout) as connection:
         connection.sendall(head.encode() + content)
         with connection.makefile("rb") as stream:
-            answered, _, response_body = stream.read().partition(b"\r\n\r\n")
-    words = answered.split(None, 2)
+            response_head, _, response_body = stream.read().partition(b"\r\n\r\n")
+    words = response_head.split(None, 2)
     if len(words) < 2:
         raise ConnectionResetError("the connection was closed without an answer")
     return int(words[1]), response_body
@@ -147,7 +147,7 @@ class Reader:
 
 
 def outages(attempts: Sequence[Attempt]) -> list[Outage]:
-    found: list[Outage] = []
+    ended_outages: list[Outage] = []
     began: float | None = None
     last = 0.0
     for attempt in sorted(attempts, key=lambda one: one.at):
@@ -155,9 +155,9 @@ def outages(attempts: Sequence[Attempt]) -> list[Outage]:
         if attempt.error and began is None:
             began = attempt.at
         elif not attempt.error and began is not None:
-            found.append(Outage(began, attempt.at))
+            ended_outages.append(Outage(began, attempt.at))
             began = None
-    return found if began is None else [*found, Outage(began, last)]
+    return ended_outages if began is None else [*ended_outages, Outage(began, last)]
 
 
 class Samples:
@@ -198,5 +198,5 @@ TICK = 5.0
 
 def too_long(seconds: Sequence[float], longest: float) -> list[float]:
     """Return the outages that are too long. With several outages, one may last a scheduler interval more, because the machine may have paused."""
-    late = sorted(one for one in seconds if one > longest)
+    late = sorted(duration for duration in seconds if duration > longest)
     return late if len(seconds) < 3 or len(late) > 1 or (late and late[0] > longest + TICK) else []

@@ -15,7 +15,7 @@ import time
 
 _LOG = os.environ.get("HORAE_COUNT")
 _CODE = os.path.join(os.path.dirname(os.path.abspath(__file__)), *[os.pardir] * 3, "build", "code")
-# Set for runs that must cost as much as an operator's.
+# Set for runs that must cost as much as they would for an operator.
 COLLECTS = "HORAE_COLLECTS_GARBAGE"
 
 
@@ -92,22 +92,22 @@ def _keep_modules() -> None:
     from ansible.plugins import action
     from ansible.release import __version__
 
-    made = action.modify_module
+    original = action.modify_module
 
     def modify_module(**how):  # type: ignore[no-untyped-def]
         # plugins/modules, and plugins/module_utils next to it.
         folder = os.path.dirname(os.path.realpath(how["module_path"]))
         parts = (folder, os.path.join(os.path.dirname(folder), "module_utils"))
         files = [entry for part in parts for root, _folders, _files in os.walk(part) for entry in os.scandir(root) if entry.name.endswith(".py")]
-        states = sorted((one.path, one.stat().st_mtime_ns, one.stat().st_size) for one in files)
+        states = sorted((file.path, file.stat().st_mtime_ns, file.stat().st_size) for file in files)
         state = hashlib.sha1(repr((__version__, states)).encode()).hexdigest()
-        own = constants.DEFAULT_LOCAL_TMP
+        default_tmp = constants.DEFAULT_LOCAL_TMP
         # The folder in which Ansible caches modules during one run.
         constants.DEFAULT_LOCAL_TMP = os.path.join(_CODE, "modules-" + state)
         try:
-            return made(**how)
+            return original(**how)
         finally:
-            constants.DEFAULT_LOCAL_TMP = own
+            constants.DEFAULT_LOCAL_TMP = default_tmp
 
     action.modify_module = modify_module
 

@@ -1,4 +1,4 @@
-"""Time that only sleeping takes."""
+"""A fake clock that advances only when sleep() is called."""
 
 from __future__ import annotations
 

@@ -32,7 +32,7 @@ class Call(NamedTuple):
 
     @property
     def verb(self) -> str:
-        """The first word of an SQL statement, the path of everything else."""
+        """The first word of an SQL statement, or the path of any other request."""
         return str(self.body[1]["query"].split()[0]) if self.path == "/sql" else self.path
 
 
@@ -42,14 +42,14 @@ SWALLOWED: Reply = (0, None)  # no answer at all, only for this request
 
 
 class Server:
-    """One port. `hang` swallows requests without an answer; stop() makes the port refuse."""
+    """An HTTP server on one port. With `hang` set, requests get no answer; after stop(), connections are refused."""
 
     def __init__(self, answer: Callable[[str, str, Any], Reply]) -> None:
         self.answer, self.hang, self.port = answer, False, 0
         self.start()
 
     def start(self) -> None:
-        """Listen, after stop() on the same port as before."""
+        """Start listening. After stop(), the same port is used again."""
         self._released = threading.Event()
         outer = self
 
@@ -98,7 +98,7 @@ class FakeMember:
     healthy: bool = True
     alarmed: bool = False  # reports with status 200 that it isn't healthy
     learner: bool = False
-    names: str | None = None  # the leader that it reports instead of the real one; empty: none
+    names: str | None = None  # the leader that it reports instead of the real leader; empty: no leader
     peer_url: str = ""
     etcd_name: str = ""  # its name in etcd, if it was renamed in the inventory
     broken_etcd: dict[str, Reply] = field(default_factory=dict)  # path -> answer
@@ -140,8 +140,8 @@ class FakeMember:
         if path in world.broken:
             return world.broken[path]
         if path == "/debug/leader":
-            named = self.host if self.host in world.hangs else world.leader if self.names is None else self.names
-            return ok("http://192.0.2.%d:2379" % world.members[named].id) if named else (500, {"status": "error", "error": "no leader found"})
+            leader_host = self.host if self.host in world.hangs else world.leader if self.names is None else self.names
+            return ok("http://192.0.2.%d:2379" % world.members[leader_host].id) if leader_host else (500, {"status": "error", "error": "no leader found"})
         if path.startswith(("/api/v1/clusters", "/api/v1/getNodeShards", "/debug/diagnose")) and self.forwards_to() in world.hangs:
             return SWALLOWED
         if path == "/api/v1/clusters":
@@ -201,8 +201,8 @@ class FakeMember:
         if path == "/v3/lease/revoke":
             return world.revoke(int(body["ID"]))
         if path == "/v3/lease/timetolive":
-            left = world.leases.get(int(body["ID"]), -1)
-            return 200, {"header": header, "ID": body["ID"], "TTL": str(left), "grantedTTL": "30"}
+            seconds_left = world.leases.get(int(body["ID"]), -1)
+            return 200, {"header": header, "ID": body["ID"], "TTL": str(seconds_left), "grantedTTL": "30"}
         raise AssertionError("unexpected request to etcd: %s %s" % (method, path))
 
     def listed(self) -> dict[str, Any]:
@@ -299,9 +299,9 @@ class World:
         self.before_answer: Callable[[Call], None] = lambda _call: None  # called before a data node answers
         self.revision = 10
         self.kv: dict[str, tuple[str, int]] = {}
-        self.tables: dict[str, str | None] = {}  # table -> the one row that it has
+        self.tables: dict[str, str | None] = {}  # table -> its only row
         self.listed_only: set[str] = set()  # tables that HoraeMeta lists and no data node has
-        self.refused_creates: dict[str, str] = {}  # table -> why no CREATE of it succeeds
+        self.refused_creates: dict[str, str] = {}  # table -> the error returned for every CREATE
         self.members = {"meta%d" % n: FakeMember(self, "meta%d" % n, 10 + n) for n in range(1, members + 1)}
         self.nodes = {"db%d" % n: FakeNode(self, "db%d" % n, "192.0.2.%d" % (20 + n)) for n in range(1, nodes + 1)}
         self.leader = "meta1"
@@ -309,10 +309,10 @@ class World:
         self.leases: dict[int, int] = {}  # lease -> seconds left
         self.locks: dict[str, int] = {}  # key -> lease
         self.revoked: list[int] = []
-        # Members that deadlocked: each names itself permanently. Requests that need the leader get no answer, also through followers.
+        # Members that deadlocked: each keeps reporting itself as leader. Requests that need the leader get no answer, also through followers.
         self.hangs: set[str] = set()
         self.etcd_leader = ""  # only if it differs from HoraeMeta's leader
-        self.hangs_when_elected = 0  # so many of the next new leaders
+        self.hangs_when_elected = 0  # the number of upcoming leaders that will hang
         self.clusters = [
             {
                 "ID": 0,
@@ -399,19 +399,19 @@ class World:
         return cures.read({key: value for key, (value, _revision) in list(self.kv.items()) if key.startswith(cures.prefix("defaultCluster"))})
 
     def hold_lock(self, shard: int, host: str, left: int) -> None:
-        """A shard's lock, `left` seconds before it runs out."""
+        """Give `host` the lock of a shard, which expires in `left` seconds."""
         key, name = "/horaedb/defaultCluster/shards/%020d" % shard, self.nodes[host].name
         self.kv[key] = ("\n" + chr(len(name)) + name, 5)
         self.locks[key] = 4711 + shard
         self.leases[self.locks[key]] = left
 
     def revoke(self, lease: int) -> Reply:
-        gone = [key for key, key_lease in self.locks.items() if key_lease == lease]
-        for key in gone:
+        revoked_keys = [key for key, key_lease in self.locks.items() if key_lease == lease]
+        for key in revoked_keys:
             self.kv.pop(key, None)
             del self.locks[key]
-        self.revoked += [lease] if gone else []
-        return (200, {"header": {}}) if gone else (404, {"error": "etcdserver: requested lease not found", "code": 5})
+        self.revoked += [lease] if revoked_keys else []
+        return (200, {"header": {}}) if revoked_keys else (404, {"error": "etcdserver: requested lease not found", "code": 5})
 
     def transaction(self, body: dict[str, Any]) -> dict[str, Any]:
         if any(int(compare["mod_revision"]) != self.kv.get(decoded(compare["key"]), ("", 0))[1] for compare in body.get("compare", ())):
@@ -455,7 +455,7 @@ class World:
             list(pool.map(lambda daemon: daemon.stop(), [*self.members.values(), *self.nodes.values()]))
 
 
-# The text of HoraeDB 2.1.0: the cause is at the end.
+# The error message of HoraeDB 2.1.0. The cause is at the end.
 CREATE_EXISTS = (
     "Internal err:Rpc error, code:500, message:Failed to execute plan, err:Internal error, msg:Failed to execute interpreter, err:Failed to execute "
     "create table, err:Failed to create table by table manipulator, err:Failed to create table, msg:failed to create table by meta client, "

@@ -1,9 +1,9 @@
-"""A host in a folder: real files, an imitated systemd, and a kill or a full disk at any point.
+"""A fake host in a folder, with real files and a simulated systemd. A kill or a full disk can be injected at any point.
 
-Only what a kill leaves behind is imitated: once it has struck, nothing that the code under test still does has an effect.
+Only the result of a kill is simulated: the code under test may keep running afterwards, but it has no further effect.
 """
 
-# ruff: noqa: ARG002  (the signatures are those of the real host)
+# ruff: noqa: ARG002  (the signatures match the real host class)
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ WantedBy=multi-user.target
 
 
 class Killed(BaseException):
-    """kill -9 of the module."""
+    """Raised to simulate kill -9 of the module."""
 
 
 class NoModule:
@@ -40,7 +40,7 @@ class NoModule:
 
 @dataclass
 class Systemd:
-    """What the service manager knows; it survives the module."""
+    """The state of the service manager, which outlives a run of the module."""
 
     loaded: Optional[str] = None
     enabled: bool = False
@@ -76,7 +76,7 @@ class FakeHost(TargetHost):
         return path if path.startswith(self.base) else self.base + path
 
     def point(self) -> None:
-        """Before every single effect."""
+        """Raise the injected kill or disk error if it is due. Called before every side effect."""
         if self.dead:
             raise Killed()
         self.points += 1
@@ -97,8 +97,8 @@ class FakeHost(TargetHost):
         return super().tail(self.at(path), offset, limit)
 
     def stat(self, path: str) -> Optional[Stat]:
-        found = super().stat(self.at(path))
-        return found and Stat(**dict(found.__dict__, uid=0, gid=self.owners.get(found.inode, 0)))
+        real_stat = super().stat(self.at(path))
+        return real_stat and Stat(**dict(real_stat.__dict__, uid=0, gid=self.owners.get(real_stat.inode, 0)))
 
     def names(self, path: str) -> List[str]:
         return super().names(self.at(path))
@@ -148,14 +148,14 @@ class FakeHost(TargetHost):
         self.point()
         folder = self.at(path)
         if os.path.isdir(folder) and not os.path.islink(folder):
-            # A removal that is cut short has removed something.
+            # An interrupted removal leaves the folder partly deleted.
             for name in sorted(os.listdir(folder))[:1]:
                 super().remove(os.path.join(folder, name))
             self.point()
         super().remove(folder)
 
     def _attributes(self, path: str, final: str, mode: int, group: str) -> None:
-        # In the middle of a write: the temporary file is there, its final name isn't.
+        # In the middle of a write: the temporary file exists but hasn't been renamed yet.
         self.point()
         if group not in self.groups:
             raise Refused("group %s doesn't exist" % group)
@@ -227,7 +227,7 @@ class FakeHost(TargetHost):
             systemd.restarts += 1
             active, sub, pid = "activating", "auto-restart", 0
         on_disk = self.read("/etc/systemd/system/tiny.service")
-        shown = {
+        properties = {
             "ActiveState": active,
             "SubState": sub,
             "MainPID": pid,
@@ -242,7 +242,7 @@ class FakeHost(TargetHost):
             "ExecMainCode": 1 if systemd.crashing else 0,
             "ExecMainStatus": 101 if systemd.crashing else 0,
         }
-        return "".join("%s=%s\n" % item for item in shown.items())
+        return "".join("%s=%s\n" % item for item in properties.items())
 
     def _proc(self, path: str) -> Optional[bytes]:
         if path == "/proc/%d/environ" % self.systemd.pid and self.systemd.pid:
@@ -251,7 +251,7 @@ class FakeHost(TargetHost):
 
 
 class FakeWait:
-    """Ready when a process runs whose configuration lets it."""
+    """A readiness check that passes if a process is running, isn't crashing and has no `never` in its configuration."""
 
     def __init__(self, host: FakeHost) -> None:
         self._systemd = host.systemd
@@ -268,8 +268,8 @@ def binary(content: str = "program 1") -> Dict[str, Any]:
 
 
 def options(config: str = "a = 1\n", program: str = "program 1", **more: Any) -> Dict[str, Any]:
-    """The module's options with its defaults."""
-    given: Dict[str, Any] = {
+    """Return the module's options, including the defaults."""
+    module_options: Dict[str, Any] = {
         "name": "tiny",
         "root": "/opt/tiny",
         "user": "tiny",
@@ -304,24 +304,24 @@ def options(config: str = "a = 1\n", program: str = "program 1", **more: Any) ->
         "lines": 20,
         "secrets": [],
     }
-    given.update(more)
-    return given
+    module_options.update(more)
+    return module_options
 
 
 def converge(host: FakeHost, wanted: Dict[str, Any], check_mode: bool = False, with_diff: bool = False) -> Dict[str, Any]:
-    """What module and action plugin do: the lock makes the root, and the binary is sent when the host asks for it."""
+    """Simulate the module and its action plugin: create the root as the lock does, and send the binary only if the host requests it."""
     if not check_mode:
         pathlib.Path(host.at(wanted["root"])).mkdir(exist_ok=True)
-    sent = pathlib.Path(host.at("/tmp/sent"))
-    asked = dict(wanted, binary=dict(wanted["binary"], path=None)) if wanted.get("binary") else wanted
-    result = service_run.run(host, asked, check_mode, with_diff)
+    upload = pathlib.Path(host.at("/tmp/sent"))
+    without_upload = dict(wanted, binary=dict(wanted["binary"], path=None)) if wanted.get("binary") else wanted
+    result = service_run.run(host, without_upload, check_mode, with_diff)
     if "needs" in result:
         program = next(p for p in PROGRAMS if hashlib.sha256(p.encode()).hexdigest() in wanted["binary"]["checksum"])
-        sent.write_text(program)
+        upload.write_text(program)
         try:
             result = service_run.run(host, wanted, check_mode, with_diff)
         finally:
-            sent.unlink()
+            upload.unlink()
     return result
 
 

@@ -1,4 +1,4 @@
-"""A container engine in a folder: knows images, has a registry, and answers in the words of podman 4 and docker 20."""
+"""A fake container engine in a folder, with local images, a registry, and the messages of podman 4 and docker 20."""
 
 from __future__ import annotations
 
@@ -86,8 +86,8 @@ class EngineHost(FakeHost):
 
 
 def image_options(reference: str, config: str = "a = 1\n", engine: str = "podman", image: Any = None, **more: Any) -> Dict[str, Any]:
-    given = {"engine": engine, "reference": reference, "program": "/usr/bin/tinyd", "version_command": ["--version"], **(image or {})}
-    return options(config, binary=None, unit=UNIT % ("/usr/bin/" + engine), image=given, **more)
+    image_spec = {"engine": engine, "reference": reference, "program": "/usr/bin/tinyd", "version_command": ["--version"], **(image or {})}
+    return options(config, binary=None, unit=UNIT % ("/usr/bin/" + engine), image=image_spec, **more)
 
 
 def manifest_of(host: FakeHost, generation: str) -> Dict[str, Any]:

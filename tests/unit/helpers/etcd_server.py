@@ -1,4 +1,4 @@
-"""A real etcd on loopback, alone, for what the collection keeps in the cluster's own."""
+"""A real single-member etcd on loopback, to test the records that the collection keeps in the cluster's etcd."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.support.brokers import free_port
 
 @contextlib.contextmanager
 def etcd(folder: pathlib.Path) -> Iterator[int]:
-    """Its client port."""
+    """Run etcd and yield its client port."""
     program = shutil.which("etcd")
     assert program, "the unit tests need etcd on PATH: run them with `make unit` or `python3 -m lab tool`"
     client, peer = free_port(), free_port()
@@ -36,7 +36,7 @@ def etcd(folder: pathlib.Path) -> Iterator[int]:
 
 
 def topology(*client_ports: int) -> Topology:
-    """Members that are only the client ports of their etcds."""
+    """Return a topology with one member per etcd client port. The members' other ports are placeholders."""
     members = tuple(
         Member(
             host="meta%d" % number,

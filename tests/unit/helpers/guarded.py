@@ -1,4 +1,4 @@
-"""What preflight's action does with an inventory, without Ansible: the model's rules, then the schemas."""
+"""Check an inventory like preflight's action plugin, but without Ansible: the model's rules, then the schemas."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from tests.unit.helpers.model_inventory import MEMBERS, NODES, Changes, with_def
 def judged(
     members: Changes | None = None, nodes: Changes | None = None, start: tuple[Changes, Changes] = (MEMBERS, NODES)
 ) -> list[Finding]:
-    of_members, of_nodes = with_defaults(start[0], members or {}, MEMBER_ROLES), with_defaults(start[1], nodes or {}, NODE_ROLES)
-    built = build(of_members, of_nodes)
+    member_vars, node_vars = with_defaults(start[0], members or {}, MEMBER_ROLES), with_defaults(start[1], nodes or {}, NODE_ROLES)
+    built = build(member_vars, node_vars)
     findings = built.unreadable or model_rules.findings(model_rules.TOPOLOGY, built.topology)
-    return findings + settings_rules.problems(built, of_members, of_nodes, built.explained(findings))
+    return findings + settings_rules.problems(built, member_vars, node_vars, built.explained(findings))
 
 
 def of(side: str, variables: dict[str, Any]) -> list[Finding]:
-    """One host of this side with these variables, in a good inventory."""
+    """Return the findings for a valid inventory with these variables set on meta1 (side `meta`) or on db1 (any other side)."""
     return judged(members={"meta1": variables}) if side == "meta" else judged(nodes={"db1": variables})

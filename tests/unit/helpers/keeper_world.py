@@ -20,7 +20,7 @@ service, decisions, reading, leader_watch, places = map(
 NAMES = ("m1", "m2", "m3")
 NODES = ("db1", "db2", "db3")
 SHARDS = 6
-# HoraeMeta's and HoraeDB's own times, as measured.
+# Measured timings of HoraeMeta and HoraeDB, in seconds.
 HEARTBEAT, EXPIRY, TICK, MOVE_TIME, ELECTION = 2.0, 10.0, 5.0, 0.2, 5.0
 DT = 0.1
 
@@ -93,7 +93,9 @@ class KeeperHost:
 
 @dataclass
 class Timeline:
-    """`nodes`: up, dead (refuses at once), hole (answers nothing) or mute (sends heartbeats and answers nothing). Everything else happens by itself in run()."""
+    """A simulated cluster with keepers, which run() advances in time.
+    States in `nodes`: up, dead (refuses connections), hole (doesn't answer) or mute (sends heartbeats but doesn't answer).
+    """
 
     members: int = 3
     keepers: bool = True
@@ -153,7 +155,7 @@ class Timeline:
         return [round(at - self.begin, 1) for at, _from, _to in self.moves]
 
     def run(self, until: float) -> Timeline:
-        """Until so many seconds after the beginning."""
+        """Advance the simulation to `until` seconds after its start."""
         while self.now < self.begin + until - DT / 2:
             self.now += DT
             for item in [item for item in self._later if item[0] <= self.now]:
@@ -178,8 +180,8 @@ class Timeline:
                     self._revisions[node] += 1
         if self.leader and self._tick <= self.now:
             self._tick += TICK
-            gone = {node for node, heard in self._heard.items() if self.now - heard >= EXPIRY}
-            self.view = {shard: names for shard, names in self.view.items() if names[0] not in gone}
+            expired = {node for node, last_heartbeat in self._heard.items() if self.now - last_heartbeat >= EXPIRY}
+            self.view = {shard: names for shard, names in self.view.items() if names[0] not in expired}
 
     def _keep(self, host: KeeperHost) -> None:
         keeper = host.keeper

@@ -14,7 +14,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import Built, build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, defaults
 
-# Inventory host -> variables. None instead of variables takes the host out; "*" means every host.
+# Inventory host -> variables. None instead of variables removes the host; "*" means every host.
 Changes = Mapping[str, Optional[Mapping[str, Any]]]
 
 MEMBERS = {"meta%d" % n: {"ansible_host": "192.0.2.1%d" % n} for n in (1, 2, 3)}
@@ -32,7 +32,7 @@ REMOTE = {
 
 @dataclass(frozen=True)
 class Case:
-    """`changes` to a good inventory, and what has to be said of it: the hosts by rule, and words in ONE sentence of the first rule."""
+    """Changes to a valid inventory and the expected findings: the hosts for each rule, and words that a single message of the first rule must contain."""
 
     name: str
     found: Mapping[str, Iterable[str]]
@@ -55,7 +55,7 @@ class Case:
 
 
 def good() -> Topology:
-    """Three members and three data nodes, everything else by default."""
+    """Return a topology of three members and three data nodes with default settings."""
     built = Case("good", {}).built()
     assert built.unreadable == []
     return built.topology
@@ -72,18 +72,18 @@ def with_defaults(start: Changes, changes: Changes, roles: Sequence[str]) -> dic
 
 
 def check(found: Sequence[Finding], hosts_by_rule: Mapping[str, Iterable[str]], words: Sequence[str]) -> None:
-    """Exactly these rules, of exactly these hosts; the words stand together in one sentence of the first rule."""
-    said: dict[str, set[str]] = {}
+    """Assert that the findings have exactly these rules and hosts, and that one message of the first rule contains all the words."""
+    reported_hosts: dict[str, set[str]] = {}
     for finding in found:
-        said.setdefault(finding.rule, set()).update(finding.hosts)
+        reported_hosts.setdefault(finding.rule, set()).update(finding.hosts)
     sentences = "\n".join(finding.sentence() for finding in found)
-    assert said == {rule: set(hosts) for rule, hosts in hosts_by_rule.items()}, sentences
+    assert reported_hosts == {rule: set(hosts) for rule, hosts in hosts_by_rule.items()}, sentences
     if words:
-        first = next(iter(hosts_by_rule))
-        candidates = [finding.sentence() for finding in found if finding.rule == first]
+        first_rule = next(iter(hosts_by_rule))
+        candidates = [finding.sentence() for finding in found if finding.rule == first_rule]
         assert any(all(_has(sentence, word) for word in words) for sentence in candidates), (words, candidates)
 
 
 def _has(sentence: str, word: str) -> bool:
-    """As a word of its own: 3 is not in 30."""
+    """Match whole words only, so that 3 doesn't match 30."""
     return re.search(r"(?<![\w.])%s(?!\w)" % re.escape(word), sentence) is not None

@@ -1,8 +1,8 @@
-"""A world in which shards can be forgotten and put back, by the rules that were measured on the real daemons.
+"""A fake cluster in which shards can be forgotten and restored. It follows rules measured on the real daemons.
 
-- A static cluster takes over what a node reports only while its metadata say dynamic, and only when the report has changed.
-- transferLeader says success whatever happens.
-- Whoever comes to lead while they say dynamic runs the dynamic scheduler, until the next leader.
+- A static cluster adopts the shards that a node reports only while its topology type is set to dynamic, and only if the report has changed.
+- transferLeader always returns success.
+- A member that becomes leader while the type is dynamic runs the dynamic scheduler until the next change of leader.
 """
 
 from __future__ import annotations
@@ -23,18 +23,18 @@ class RepairWorld(World):
         self.reported = {host: frozenset(node.shards) for host, node in self.nodes.items()}
         self.scheduler = topology_type
         self.transfers: list[tuple[int, str, str]] = []
-        self.lies = 0  # so many transfers are acknowledged, and nothing happens
+        self.lies = 0  # the number of transfers that are acknowledged but have no effect
         self.opens_as = READY
         self.opening_is_reported = True
         self.scheduler_is_told = True
-        self.refused = 0  # so many requests to be static again are answered with an error
-        self.ignored = 0  # ... and so many with success, and nothing happens
+        self.refused = 0  # the number of requests to switch back to static that return an error
+        self.ignored = 0  # the number of such requests that return success but have no effect
         self.topology_types: list[str] = []
         self.tables = dict.fromkeys(range(8), 1)
         self.hooks: dict[str, Callable[[], None]] = {}  # path -> called once, before it is answered
 
     def heal(self) -> None:
-        """As it was in the beginning."""
+        """Restore the initial topology type, leader and shard placement."""
         self.entry["TopologyType"] = self.scheduler = self.topology_type
         self.leader = "meta1"
         self.view = sorted(self.home.items())
@@ -47,13 +47,13 @@ class RepairWorld(World):
         return self.clusters[0]
 
     def remember(self, **changes: Any) -> None:
-        """The record of the whole cluster, as the gate wrote it."""
+        """Write the assignment record of the healthy cluster, with optional changes."""
         names = tuple(node.name for node in self.nodes.values())
         values = {"cluster": "defaultCluster", "topology_type": "static", "shards": self.home, "nodes": names, **changes}
         self.kv[assignment.key("defaultCluster")] = (Assignment(**values).to_json(), 7)
 
     def forget(self, *hosts: str, serving: bool = False) -> list[int]:
-        """The shards of these nodes leave the view. serving: the nodes were never down, only unheard."""
+        """Remove the shards of these nodes from the shard map. With `serving`, the nodes keep running: only their heartbeats were lost."""
         names = [self.nodes[host].name for host in hosts]
         lost = [shard for shard, name in self.view if name in names]
         self.view = [entry for entry in self.view if entry[1] not in names]
@@ -63,7 +63,7 @@ class RepairWorld(World):
         return lost
 
     def restart(self, host: str) -> None:
-        """It comes back with what is mapped to it; its first heartbeat said that it has nothing."""
+        """Restart a node: its first heartbeat reports no shards, then it opens the shards mapped to it."""
         node = self.nodes[host]
         node.shards.clear()
         self.heartbeats()
@@ -72,10 +72,10 @@ class RepairWorld(World):
 
     def heartbeats(self) -> None:
         for host, node in self.nodes.items():
-            has = frozenset(shard for shard, status in node.shards.items() if status == READY or self.opening_is_reported)
-            if has != self.reported[host] and self.entry["TopologyType"] == "dynamic":
-                self.view = [entry for entry in self.view if entry[1] != node.name] + [(shard, node.name) for shard in sorted(has)]
-            self.reported[host] = has
+            shards = frozenset(shard for shard, status in node.shards.items() if status == READY or self.opening_is_reported)
+            if shards != self.reported[host] and self.entry["TopologyType"] == "dynamic":
+                self.view = [entry for entry in self.view if entry[1] != node.name] + [(shard, node.name) for shard in sorted(shards)]
+            self.reported[host] = shards
 
     def elect(self, host: str) -> None:
         self.leader = host
@@ -103,11 +103,11 @@ class RepairWorld(World):
             assert body["procedureExecutingBatchSize"] == 4294967295, "the batch size was changed on the way"
             return self._update(body["topologyType"])
         if path == "/debug/clusters/defaultCluster/enableSchedule" and self.scheduler_is_told:
-            said = "(#400)invalid topology type, cause:deploy mode could only get when topology type is dynamic"
-            error = {"status": "error", "error": "(#500)get enableSchedule, cause:<nil>", "msg": said}
+            message = "(#400)invalid topology type, cause:deploy mode could only get when topology type is dynamic"
+            error = {"status": "error", "error": "(#500)get enableSchedule, cause:<nil>", "msg": message}
             return ok(False) if self.scheduler == "dynamic" else (500, error)
         if path == "/api/v1/getShardTables":
-            # Shard 0 is always there too.
+            # The answer always includes shard 0.
             return ok({str(shard): {"Shard": {}, "Tables": [{"ID": 1, "Name": "a_table"}] * self.tables[shard]} for shard in (0, *body["shardIDs"])})
         if (method, path) == ("DELETE", "/api/v1/nodeShards"):
             self.view = [entry for entry in self.view if entry[0] not in body["shardIDs"]]
@@ -139,7 +139,7 @@ class RepairWorld(World):
 
     @property
     def whole(self) -> bool:
-        """Every shard at home, by the view and by the nodes; static, and scheduled as static."""
+        """True if the shard map and the nodes have every shard on its original node, and both topology type and scheduler are static."""
         held = {shard: node.name for node in self.nodes.values() for shard, status in node.shards.items() if status == READY}
         at_home = dict(self.view) == held == self.home and len(self.view) == 8
         return at_home and self.entry["TopologyType"] == self.scheduler == "static"

@@ -1,4 +1,4 @@
-"""Servers that are wrong in one way each, and an OSS that checks signatures by itself. All on loopback."""
+"""Servers with one fault each, and a fake OSS with its own signature check. All listen on loopback."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ Reply = tuple[int, bytes, Mapping[str, str]]
 
 
 class Web(http.server.ThreadingHTTPServer):
-    """`reply` makes an answer of a method, a path, headers and a body."""
+    """An HTTP server. `reply` builds the response from the request's method, path, headers and body."""
 
     daemon_threads = True
 
@@ -37,7 +37,7 @@ class Web(http.server.ThreadingHTTPServer):
         return int(self.server_address[1])
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """A client that doesn't trust the certificate is what tests are about; anything else is shown."""
+        """Print all errors except TLS errors, which tests cause on purpose with untrusted certificates."""
         if not isinstance(sys.exc_info()[1], ssl.SSLError):
             super().handle_error(request, client_address)
 
@@ -52,17 +52,17 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     def _serve(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
         self.server.asked.append("%s %s" % (self.command, self.path))
-        status, said, headers = self.server.reply(self.command, self.path, {k.lower(): v for k, v in self.headers.items()}, body)
+        status, content, headers = self.server.reply(self.command, self.path, {k.lower(): v for k, v in self.headers.items()}, body)
         self.send_response_only(status)
-        for name, value in {"Date": self.date_time_string(), "Content-Length": str(len(said)), **headers}.items():
+        for name, value in {"Date": self.date_time_string(), "Content-Length": str(len(content)), **headers}.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(said)
+        self.wfile.write(content)
 
     do_GET = do_PUT = do_DELETE = _serve
 
     def log_message(self, format: str, *args: Any) -> None:
-        """Quiet."""
+        """Don't log requests."""
 
 
 def error(status: int, code: str, more: str = "", **headers: str) -> Callable[..., Reply]:
@@ -72,14 +72,14 @@ def error(status: int, code: str, more: str = "", **headers: str) -> Callable[..
 
 @contextlib.contextmanager
 def black_hole() -> Iterator[int]:
-    """Takes connections and never says anything."""
+    """Yield a port that accepts connections but never answers."""
     with socket.create_server(("127.0.0.1", 0), backlog=50) as server:
         yield int(server.getsockname()[1])
 
 
 @contextlib.contextmanager
 def drip() -> Iterator[int]:
-    """Begins an answer, and goes on with a byte of it every tenth of a second, for 10 s."""
+    """Yield the port of a server that sends the headers and then one byte of the body every 0.1 s, for 10 s."""
 
     def serve(server: socket.socket) -> None:
         with contextlib.suppress(OSError):
@@ -96,14 +96,14 @@ def drip() -> Iterator[int]:
 
 @contextlib.contextmanager
 def refused() -> Iterator[int]:
-    """A port on which nobody listens, for as long as this lasts."""
+    """Yield a port that refuses connections for the duration of the block."""
     with socket.socket() as holder:
         holder.bind(("127.0.0.1", 0))
         yield int(holder.getsockname()[1])
 
 
 def certificate(folder: pathlib.Path, name: str = "localhost") -> pathlib.Path:
-    """Signed by itself, with its key in the same file."""
+    """Create a self-signed certificate, with its key in the same file."""
     path = folder / ("%s.pem" % name)
     command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=%s" % name]
     command += ["-addext", "subjectAltName=DNS:%s,IP:127.0.0.1" % name, "-keyout", str(folder / "key"), "-out", str(folder / "crt")]
@@ -114,14 +114,14 @@ def certificate(folder: pathlib.Path, name: str = "localhost") -> pathlib.Path:
 
 @contextlib.contextmanager
 def secure(pem: pathlib.Path, reply: Callable[..., Reply], ciphers: str = "") -> Iterator[Web]:
-    """A server with TLS. `ciphers`: the only ones of TLS 1.2 that it accepts, without TLS 1.3."""
+    """Run a TLS server. If `ciphers` is set, it accepts only these TLS 1.2 ciphers, and no TLS 1.3."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     if ciphers:
         context.maximum_version = ssl.TLSVersion.TLSv1_2
         context.set_ciphers(ciphers)
     context.load_cert_chain(pem)
     with Web(reply) as web:
-        # The handshake in the connection's own thread, not in the one that accepts.
+        # Do the handshake in the connection's thread, not in the accepting thread.
         web.socket = context.wrap_socket(web.socket, server_side=True, do_handshake_on_connect=False)
         yield web
 
@@ -167,16 +167,16 @@ class _ProxyHandler(http.server.BaseHTTPRequestHandler):
     do_GET = do_PUT = do_DELETE = do_HEAD = do_POST = _forward
 
     def _relay(self, first: bytes = b"") -> None:
-        with socket.create_connection(("127.0.0.1", self.server.target)) as there:
-            there.sendall(first)
-            back = threading.Thread(target=_copy, args=(there, self.connection))
-            back.start()
-            _copy(self.connection, there)
-            back.join()
+        with socket.create_connection(("127.0.0.1", self.server.target)) as upstream:
+            upstream.sendall(first)
+            response_thread = threading.Thread(target=_copy, args=(upstream, self.connection))
+            response_thread.start()
+            _copy(self.connection, upstream)
+            response_thread.join()
         self.close_connection = True
 
     def log_message(self, format: str, *args: Any) -> None:
-        """Quiet."""
+        """Don't log requests."""
 
 
 def _copy(source: socket.socket, target: socket.socket) -> None:
@@ -187,7 +187,7 @@ def _copy(source: socket.socket, target: socket.socket) -> None:
 
 
 class Oss:
-    """Verifies the signature of version 1 from what arrived, as the documentation of OSS says it."""
+    """A fake OSS that verifies the version 1 signature of each request, as described in the OSS documentation."""
 
     def __init__(self, bucket: str, key_id: str, key_secret: str) -> None:
         self.bucket, self.key_id, self.key_secret = bucket, key_id, key_secret
@@ -206,10 +206,10 @@ class Oss:
             key,
         )
         signature = base64.b64encode(hmac.new(self.key_secret.encode(), text.encode(), hashlib.sha1).digest()).decode()
-        name, _, given = headers["authorization"].partition(" ")[2].partition(":")
+        name, _, sent_signature = headers["authorization"].partition(" ")[2].partition(":")
         if name != self.key_id:
             return error(403, "InvalidAccessKeyId")()
-        if given != signature:
+        if sent_signature != signature:
             return error(403, "SignatureDoesNotMatch")()
         return self._do(method, key, body)
 
@@ -221,5 +221,5 @@ class Oss:
             return 204, b"", {}
         if method == "GET" and not key:
             return 200, b"<ListBucketResult>%s</ListBucketResult>" % b"".join(b"<Key>%s</Key>" % k.encode() for k in self.objects), {}
-        found: Optional[bytes] = self.objects.get(key)
-        return (200, found, {}) if found is not None else error(404, "NoSuchKey")()
+        content: Optional[bytes] = self.objects.get(key)
+        return (200, content, {}) if content is not None else error(404, "NoSuchKey")()
