@@ -51,7 +51,7 @@ def ready(run, world, **options):
         (None, {"request_timeout": 0}, "request_timeout has to be more than 0"),
     ],
 )
-def test_bad_options_make_a_sentence(run, world, module, topology, options, why):
+def test_invalid_options_get_a_clear_error(run, world, module, topology, options, why):
     if module is meta_leader:
         options = {**options, "state": "moved"}
     result = run(module, topology or world.topology, **options)
@@ -83,13 +83,13 @@ def test_info_never_fails_because_something_is_down(run, world):
     assert result["summary"]["endpoint"] is None
 
 
-def test_info_offers_a_node_that_serves(run, world):
+def test_info_returns_a_serving_node_as_the_endpoint(run, world):
     world.nodes["db1"].grpc.close()
     result = run(cluster_info, world.topology)
     assert result["summary"]["endpoint"] == world.topology.node("db2").http.url
 
 
-def test_ready_passes_and_tells_who_has_what(run, world):
+def test_ready_passes_and_returns_the_shard_assignment(run, world):
     result = ready(run, world)
     assert result["changed"] is False
     assert result["assignment"] == {"db1": [0, 3, 6], "db2": [1, 4, 7], "db3": [2, 5]}
@@ -98,7 +98,7 @@ def test_ready_passes_and_tells_who_has_what(run, world):
     assert not any(call.path == "/sql" for call in world.calls)
 
 
-def test_ready_records_once(run, world):
+def test_ready_writes_the_assignment_record_once(run, world):
     first = ready(run, world, record=True, prove=True)
     assert (first["changed"], first["record_written"], first["proved"]) == (True, True, True)
     assert first["diff"]["before"] == ""
@@ -118,33 +118,33 @@ def test_ready_in_check_mode_writes_nothing(run, world):
 
 
 def test_ready_in_check_mode_passes_on_fresh_hosts(run, world, monkeypatch):
-    # Not from the result: where another test has imported a controller's class, Ansible shows warnings as the controller does.
-    warned = []
-    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warned.append(text))
+    # Warnings aren't read from the result: if another test has imported a controller class, Ansible shows them as the controller does.
+    warnings = []
+    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     topology = world.topology
     world.stop()
     result = run(cluster_ready, topology, check=True, timeout=1, interval=0.05, record=True, prove=True)
     assert result["changed"] is True
     assert result["assignment"] == {"db1": [], "db2": [], "db3": []}
-    assert len(result["problems"]) == len(warned) == 6
+    assert len(result["problems"]) == len(warnings) == 6
     assert run(cluster_ready, topology, timeout=0.1, interval=0.05)["failed"]
 
 
-def test_who_gave_shards_away_is_forgotten_when_it_was_restarted(run, make_world, monkeypatch):
-    """Breaks when the next run can't know any more that a data node has to be restarted."""
-    warned = []
-    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warned.append(text))
+def test_a_former_shard_owner_is_reported_until_it_is_restarted(run, make_world, monkeypatch):
+    """The next run must still be able to see that the data node needs a restart."""
+    warnings = []
+    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     world = make_world(topology_type="dynamic")
     assert ready(run, world, record=True)["record_written"]
     world.nodes["db2"].shards[0] = world.nodes["db1"].shards.pop(0)
     world.view[0] = (0, world.nodes["db2"].name)
     first, second = ready(run, world, record=True), ready(run, world, record=True, restarted=["db1"])
     assert (first["former_owners"], first["record_written"]) == (["db1"], False)
-    assert len(warned) == 1 and warned[0].startswith("db1 gave shards to other data nodes")
+    assert len(warnings) == 1 and warnings[0].startswith("db1 gave shards to other data nodes")
     assert second["record_written"] and ready(run, world, record=True)["former_owners"] == []
 
 
-def test_nothing_is_proved_or_recorded_before_the_gate(run, world):
+def test_nothing_is_tested_or_recorded_until_the_cluster_is_ready(run, world):
     world.nodes["db1"].shards[3] = "Opening"
     result = ready(run, world, timeout=0.2, record=True, prove=True)
     assert result["failed"]
@@ -153,36 +153,35 @@ def test_nothing_is_proved_or_recorded_before_the_gate(run, world):
     assert not any(call.path == "/sql" for call in world.calls)
 
 
-def test_nothing_is_recorded_without_the_proof(run, world):
+def test_nothing_is_recorded_if_the_write_read_test_fails(run, world):
     world.nodes["db3"].flush = {"success": [], "failed": ["t"]}
     result = ready(run, world, record=True, prove=True)
     assert "couldn't flush t" in result["msg"]
     assert KEY not in world.kv
 
 
-def test_ready_expects_what_the_gate_before_returned(run, world):
-    gate = ready(run, world)
-    assert not ready(run, world, expect={"db2": gate["assignment"]["db2"]}).get("failed")
+def test_ready_accepts_a_previous_assignment_as_the_expected_shards(run, world):
+    previous = ready(run, world)
+    assert not ready(run, world, expect={"db2": previous["assignment"]["db2"]}).get("failed")
     assert "instead of 1, 4" in ready(run, world, expect={"db2": [1, 4]}, timeout=0.1)["msg"]
 
 
-def test_ready_without_a_node_that_is_about_to_be_restarted(run, world):
+def test_ready_ignores_the_node_that_is_about_to_be_restarted(run, world):
     world.nodes["db2"].shards[4] = "Opening"
     result = ready(run, world, without="db2")
     assert result["assignment"]["db2"] == [1, 4, 7]
     assert ready(run, world, without="db1", timeout=0.1)["failed"]
 
 
-def test_ready_does_not_wait_for_what_a_later_restart_brings_back(run, world, monkeypatch):
-    """Breaks when the module doesn't say who is restarted later."""
+def test_ready_does_not_wait_for_shards_of_nodes_restarted_later(run, world, monkeypatch):
     monkeypatch.setattr(verify, "OPENS", -30.0)
     del world.nodes["db2"].shards[4]
     assert ready(run, world, without="db1", timeout=0.3)["failed"]
     assert not ready(run, world, without="db1", later=["db2"], timeout=1.0).get("failed")
 
 
-def test_ready_does_without_a_member_that_the_run_leaves_out(run, world):
-    """Breaks when a member whose host is dead keeps everything else from being done, or when any that is missing is passed over."""
+def test_ready_ignores_only_the_members_that_the_run_excludes(run, world):
+    """A member on a dead host must not block all other work, but any other missing member must still fail the check."""
     world.members["meta3"].stop()
     assert not ready(run, world, away=["meta3"], record=True, prove=True).get("failed")
     assert "meta3" in ready(run, world, away=["meta2"], timeout=0.1)["msg"]
@@ -202,14 +201,14 @@ def test_ready_does_without_a_member_that_the_run_leaves_out(run, world):
         ({"timeout": -1}, "timeout must be 0 or more"),
     ],
 )
-def test_ready_refuses_what_makes_no_sense(run, world, options, why):
+def test_ready_refuses_invalid_options_before_any_request(run, world, options, why):
     result = ready(run, world, **options)
     assert result["failed"]
     assert re.search(why, result["msg"])
     assert world.calls == []
 
 
-def test_leader_moves_and_tells(run, world):
+def test_leader_moves_the_leadership_once_and_reports_the_change(run, world):
     result = run(meta_leader, world.topology, state="away", host="meta1")
     assert (result["changed"], result["previous"], result["leader"]) == (True, "meta1", "meta2")
     assert result["diff"] == {"before": "leader: meta1\n", "after": "leader: meta2\n"}
@@ -225,7 +224,7 @@ def test_leader_in_check_mode_moves_nothing(run, world):
     assert run(meta_leader, topology, check=True, state="away", host="meta1")["changed"] is False
 
 
-def test_leader_refuses_with_a_sentence(run, world, monkeypatch):
+def test_leader_refuses_with_a_clear_error(run, world, monkeypatch):
     monkeypatch.setattr(transfer, "SETTLED", 0.0)
     topology = world.topology
     world.members["meta2"].stop()
@@ -234,35 +233,35 @@ def test_leader_refuses_with_a_sentence(run, world, monkeypatch):
     assert "no HoraeMeta member" in run(meta_leader, topology, state="at", host="db1")["msg"]
 
 
-def test_info_looks_again_during_an_election_and_only_then(run, world, monkeypatch):
-    looks = []
+def test_info_polls_again_during_an_election_only_with_settle(run, world, monkeypatch):
+    polls = []
     observe = observing.observe
 
     def third_time_lucky(*args, **kwargs):
-        looks.append(1)
-        world.members["meta2"].names = None if len(looks) == 3 else "meta3"
+        polls.append(1)
+        world.members["meta2"].names = None if len(polls) == 3 else "meta3"
         return observe(*args, **kwargs)
 
     monkeypatch.setattr(observing, "observe", third_time_lucky)
     monkeypatch.setattr(observing, "SETTLING", 0.05)
     assert run(cluster_info, world.topology, settle=5)["summary"]["leader"] == "meta1"
-    assert len(looks) == 3
-    looks.clear()
+    assert len(polls) == 3
+    polls.clear()
     assert run(cluster_info, world.topology)["summary"]["healthy"] is False, "without settle there is one look"
-    assert len(looks) == 1
+    assert len(polls) == 1
 
 
-def test_info_does_not_wait_for_a_cluster_that_is_not_there(run, world, monkeypatch):
-    looks = []
+def test_info_does_not_wait_if_all_members_are_down(run, world, monkeypatch):
+    polls = []
     observe = observing.observe
-    monkeypatch.setattr(observing, "observe", lambda *args, **kwargs: looks.append(1) or observe(*args, **kwargs))
+    monkeypatch.setattr(observing, "observe", lambda *args, **kwargs: polls.append(1) or observe(*args, **kwargs))
     for member in world.members.values():
         member.stop()
     run(cluster_info, world.topology, settle=60)
-    assert len(looks) == 1
+    assert len(polls) == 1
 
 
-# With a real etcd below, because lock and journal are leases and transactions.
+# These tests use a real etcd, because the lock and the journal need leases and transactions.
 
 ANN = Operation("aaaa", "restart.yml", "ann", "laptop", "2026-11-24T10:00:00Z", "laptop boot1", 100, "1").to_dict()
 BOB = Operation("bbbb", "site.yml", "bob", "ci", "2026-11-24T10:05:00Z", "ci boot2", 200, "2").to_dict()
@@ -270,14 +269,14 @@ BOB = Operation("bbbb", "site.yml", "bob", "ci", "2026-11-24T10:05:00Z", "ci boo
 
 @pytest.fixture
 def stored(world, tmp_path, monkeypatch):
-    """A world whose etcd keeps what it is given."""
+    """A fake cluster that stores its keys in a real etcd."""
     monkeypatch.setattr(operation_lock.OperationLock.__init__, "__defaults__", (2.0, str(tmp_path / "run")))
     with etcd(tmp_path) as port:
         world.real_etcd = "http://127.0.0.1:%d" % port
         yield world
 
 
-def test_an_operation_begins_with_a_look_and_shuts_others_out(run, stored):
+def test_beginning_an_operation_returns_an_observation_and_locks_out_other_runs(run, stored):
     begun = run(operation, stored.topology, state="begun", operation=ANN)
     assert begun["operation"] == ANN and begun["changed"]
     assert begun["observation"]["leader"] == "meta1"
@@ -289,21 +288,21 @@ def test_an_operation_begins_with_a_look_and_shuts_others_out(run, stored):
     assert lost["failed"] and "taken over by site.yml by bob" in lost["msg"]
 
 
-def test_in_check_mode_nothing_is_taken_and_a_refusal_is_foretold(run, stored, monkeypatch):
-    warned = []
-    monkeypatch.setattr(operation.AnsibleModule, "warn", lambda _module, text: warned.append(text))
+def test_check_mode_takes_no_lock_and_warns_of_a_held_lock(run, stored, monkeypatch):
+    warnings = []
+    monkeypatch.setattr(operation.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     run(operation, stored.topology, check=True, state="begun", operation=BOB)
-    assert warned == []
+    assert warnings == []
     run(operation, stored.topology, state="begun", operation=ANN)
     assert not run(operation, stored.topology, check=True, state="begun", operation=BOB).get("failed")
-    assert "restart.yml by ann" in warned[0]
+    assert "restart.yml by ann" in warnings[0]
     for state in ("step", "ended", "dropped"):
         assert not run(operation, stored.topology, check=True, state=state, operation=ANN, name="x")["changed"]
     [entry] = journal.Journal(stored.topology).entries()
     assert (entry.operation.id, entry.result, entry.steps) == ("aaaa", journal.RUNNING, ())
 
 
-def test_the_last_gate_ends_the_operation_and_only_when_all_is_well(run, stored):
+def test_ready_ends_the_operation_only_if_the_cluster_is_healthy(run, stored):
     run(operation, stored.topology, state="begun", operation=ANN)
     stored.nodes["db1"].shards[3] = "Opening"
     assert ready(run, stored, timeout=0.1, operation=ANN)["failed"]
@@ -314,12 +313,12 @@ def test_the_last_gate_ends_the_operation_and_only_when_all_is_well(run, stored)
     [entry] = journal.Journal(stored.topology).entries()
     assert (entry.result, entry.after) == (journal.OK, after)
     assert operation_lock.EtcdLock(stored.topology, 2).holder() is None
-    told = run(cluster_info, stored.topology, journal=5)
-    assert told["operation"] is None
-    assert told["journal"][0]["operation"] == ANN
+    info = run(cluster_info, stored.topology, journal=5)
+    assert info["operation"] is None
+    assert info["journal"][0]["operation"] == ANN
 
 
-def test_a_failure_is_told_even_where_it_cannot_be_written_down(run, world, monkeypatch):
+def test_a_failure_is_reported_even_if_the_journal_cannot_be_written(run, world, monkeypatch):
     monkeypatch.setattr(api_etcd, "PATIENCE", 0.5)
     topology = world.topology
     world.stop()
@@ -330,8 +329,8 @@ def test_a_failure_is_told_even_where_it_cannot_be_written_down(run, world, monk
     assert run(operation, topology, state="ended", operation=ANN)["failed"]
 
 
-def test_a_failed_run_says_who_has_the_lock_now(run, stored):
-    """Breaks when an operator whose lock was taken over is told that it is free, and types the command again."""
+def test_a_failed_run_reports_whether_the_lock_is_free(run, stored):
+    """If the lock was taken over but reported as free, the operator would run the command again."""
     topology, bob = stored.topology, {**ANN, "id": "bbbb", "who": "bob"}
     run(operation, topology, state="begun", operation=ANN)
     failed = run(operation, topology, state="ended", result="failed", operation=ANN, reason="db1: it crashed")
@@ -343,7 +342,7 @@ def test_a_failed_run_says_who_has_the_lock_now(run, stored):
     assert operation_lock.EtcdLock(topology, 2).holder().id == "bbbb"
 
 
-def test_a_downtime_is_noted_shown_and_ended(run, stored):
+def test_a_downtime_is_recorded_shown_and_ended(run, stored):
     topology = stored.topology
     assert run(node_downtime, topology, check=True, state="begun", host="db1", who="ann")["changed"]
     assert run(node_downtime, topology, state="ended", host="db1")["changed"] is False
@@ -351,41 +350,41 @@ def test_a_downtime_is_noted_shown_and_ended(run, stored):
     assert begun["changed"] and begun["diff"]["before"] == ""
     again = run(node_downtime, topology, state="begun", host="db1", who="bob")
     assert (again["changed"], again["since"]) == (False, begun["since"])
-    told = run(cluster_info, topology)
-    assert told["observation"]["cluster"]["downtimes"] == {"db1": {"since": begun["since"], "who": "ann", "by_hand": False}}
-    assert told["summary"]["nodes"]["db1"]["downtime"] == "in a planned downtime since %s, by ann" % begun["since"]
+    info = run(cluster_info, topology)
+    assert info["observation"]["cluster"]["downtimes"] == {"db1": {"since": begun["since"], "who": "ann", "by_hand": False}}
+    assert info["summary"]["nodes"]["db1"]["downtime"] == "in a planned downtime since %s, by ann" % begun["since"]
     ended = run(node_downtime, topology, state="ended", host="db1")
     assert ended["changed"] and ended["seconds"] >= 0
     assert run(node_downtime, topology, state="ended", host="db1")["seconds"] is None
     assert "they are on db1, db2, db3" in run(node_downtime, topology, state="begun", host="meta1")["msg"]
 
 
-def test_who_had_the_shards_of_one_that_is_back_has_to_be_restarted(run, make_world, monkeypatch):
-    """Breaks when that is forgotten with the end of a downtime."""
-    warned = []
-    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warned.append(text))
+def test_ending_a_downtime_marks_the_other_nodes_for_a_restart(run, make_world, monkeypatch):
+    """They had the shards of the node during its downtime."""
+    warnings = []
+    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     world = make_world(topology_type="dynamic")
     others = [node.host for node in world.topology.nodes if node.host != "db1"]
     run(node_downtime, world.topology, state="begun", host="db1")
     assert ready(run, world, record=True)["former_owners"] == []
     run(node_downtime, world.topology, state="ended", host="db1")
     ended = ready(run, world, record=True)
-    assert ended["former_owners"] == others and "horaedb.cluster.site" in warned[0]
+    assert ended["former_owners"] == others and "horaedb.cluster.site" in warnings[0]
 
 
-def test_the_end_of_no_downtime_has_nobody_restarted(run, make_world):
-    """Breaks when the end of a downtime, typed twice, marks healthy data nodes."""
+def test_ending_a_downtime_that_never_began_marks_no_node(run, make_world):
+    """Ending a downtime twice must not mark healthy data nodes for a restart."""
     world = make_world(topology_type="dynamic")
     ready(run, world, record=True)
     run(node_downtime, world.topology, state="ended", host="db1")
     assert ready(run, world, record=True)["former_owners"] == []
 
 
-def test_who_has_the_shards_of_a_dead_data_node_is_noted_before_anything_is_done(run, stored):
-    """Breaks when a run that starts it and is killed then, or fails, leaves nobody who knows."""
+def test_beginning_an_operation_records_the_temporary_owners_of_a_dead_nodes_shards(run, stored):
+    """If a run starts the dead node and then fails or is killed, the next run must still know which nodes to restart."""
     topology = dataclasses.replace(stored.topology, topology_type="dynamic")
-    seen = observing.observe(topology)
-    verify.write_record(topology, seen, verify.assignment_of(topology, seen), 5.0)
+    observation = observing.observe(topology)
+    verify.write_record(topology, observation, verify.assignment_of(topology, observation), 5.0)
     stored.nodes["db1"].http.stop()
 
     def noted():
@@ -398,14 +397,14 @@ def test_who_has_the_shards_of_a_dead_data_node_is_noted_before_anything_is_done
 
 
 @pytest.mark.parametrize(("state", "why"), [("step", "name"), ("ended", "option operation")])
-def test_an_operation_that_is_none_makes_a_sentence(run, world, state, why):
+def test_an_invalid_operation_option_gets_a_clear_error(run, world, state, why):
     result = run(operation, world.topology, state=state, **({} if state == "ended" else {"operation": ANN}))
     assert result["failed"] and why in result["msg"]
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_the_leadership_of_a_leader_that_hangs_is_handed_on_as_soon_as_the_lock_is_held(run, stored, monkeypatch, check):
-    """Breaks when no table can be reached until the member has been ended on its host, or when check mode moves a leader."""
+def test_a_hung_leader_hands_over_as_soon_as_the_lock_is_held(run, stored, monkeypatch, check):
+    """Otherwise no table is reachable until the member is killed on its host. Check mode must not move the leadership."""
     monkeypatch.setattr(observing, "ROUTED_TIMEOUT", 0.4)
     stored.hangs = {"meta1"}
     begun = run(operation, stored.topology, check=check, state="begun", operation=ANN)
@@ -413,20 +412,20 @@ def test_the_leadership_of_a_leader_that_hangs_is_handed_on_as_soon_as_the_lock_
     assert check or "meta1 hangs, and received a request to move its leadership to meta2" in begun["msg"]
 
 
-def test_a_cluster_without_a_leader_is_judged_before_anything_is_done_about_it(run, stored):
-    """Breaks when the lease of a leader key is ended by a run that is refused then."""
-    ask = functools.partial(Client(5).call, "POST")
-    lease = ask(stored.real_etcd + "/v3/lease/grant", {"TTL": "60"}).json()["ID"]
-    words = {"key": b"/horaedb/members/leader", "value": b"\x16http://192.0.2.13:2379"}
-    ask(stored.real_etcd + "/v3/kv/put", {"lease": lease, **{name: base64.b64encode(text).decode() for name, text in words.items()}})
+def test_beginning_an_operation_without_a_leader_keeps_the_leader_key(run, stored):
+    """A run that may still be refused must not revoke the lease of the leader key."""
+    post = functools.partial(Client(5).call, "POST")
+    lease = post(stored.real_etcd + "/v3/lease/grant", {"TTL": "60"}).json()["ID"]
+    fields = {"key": b"/horaedb/members/leader", "value": b"\x16http://192.0.2.13:2379"}
+    post(stored.real_etcd + "/v3/kv/put", {"lease": lease, **{name: base64.b64encode(text).decode() for name, text in fields.items()}})
     stored.leader, stored.etcd_leader = "", "meta1"
     begun = run(operation, stored.topology, state="begun", operation=ANN, settle=0)
     assert begun["observation"]["leader"] is None
-    assert int(ask(stored.real_etcd + "/v3/lease/timetolive", {"ID": lease}).json()["TTL"]) > 0
+    assert int(post(stored.real_etcd + "/v3/lease/timetolive", {"ID": lease}).json()["TTL"]) > 0
 
 
-def test_a_wait_returns_who_has_to_be_ended(run, world, monkeypatch):
-    """What roles/operation/tasks/wait_ready.yml acts on."""
+def test_ready_returns_the_hung_members(run, world, monkeypatch):
+    """roles/operation/tasks/wait_ready.yml acts on this result."""
     monkeypatch.setattr(observing, "ROUTED_TIMEOUT", 0.4)
     assert ready(run, world)["hung"] == []
     world.hangs = {"meta1"}
@@ -435,20 +434,20 @@ def test_a_wait_returns_who_has_to_be_ended(run, world, monkeypatch):
     assert (result["hung"], world.leader) == (["meta1"], "meta2")
 
 
-def test_a_member_is_ended_by_its_unit(run, world, monkeypatch, tmp_path):
-    """systemctl gets SIGKILL's name, and a start: somebody may have stopped the unit meanwhile."""
+def test_a_hung_member_is_killed_through_its_systemd_unit(run, world, monkeypatch, tmp_path):
+    """systemctl sends SIGKILL and then starts the unit, because the unit may have been stopped in the meantime."""
     monkeypatch.setattr(observing, "ROUTED_TIMEOUT", 0.4)
-    program, said = tmp_path / "systemctl", tmp_path / "said"
-    program.write_text('#!/bin/sh\n[ "$1" = show ] && echo 1 || echo "$@" >> %s\n' % said)
+    program, call_log = tmp_path / "systemctl", tmp_path / "said"
+    program.write_text('#!/bin/sh\n[ "$1" = show ] && echo 1 || echo "$@" >> %s\n' % call_log)
     program.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     world.hangs, world.leader = {"meta2"}, "meta1"
     assert run(meta_leader, world.topology, check=True, state="cured", host="meta2")["killed"] == 1
-    assert not said.exists()
+    assert not call_log.exists()
     result = run(meta_leader, world.topology, state="cured", host="meta2", timeout=6)
     assert result["failed"], "this systemctl ends nothing"
     assert "HoraeMeta on meta2 was killed" in result["msg"]
-    assert said.read_text().splitlines()[:2] == ["kill --signal=SIGKILL horaemeta.service", "start --no-block horaemeta.service"]
+    assert call_log.read_text().splitlines()[:2] == ["kill --signal=SIGKILL horaemeta.service", "start --no-block horaemeta.service"]
     world.hangs = set()
     again = run(meta_leader, world.topology, state="cured", host="meta2")
     assert (again["changed"], again["killed"], again["hung"]) == (False, 0, [])

@@ -1,4 +1,4 @@
-"""What every module says of itself, so that nobody has to try it: `ansible-doc horaedb.cluster.NAME`."""
+"""The documentation of every module, as `ansible-doc horaedb.cluster.NAME` shows it."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def documentation(path: pathlib.Path) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_it_says_what_it_supports(path: pathlib.Path) -> None:
-    """Breaks when a module doesn't say whether it can be run in check mode, or a second time, or where."""
+def test_every_module_documents_its_attributes(path: pathlib.Path) -> None:
+    """Users need to know whether a module supports check mode, whether it is idempotent, and on which platforms it runs."""
     attributes = documentation(path)["attributes"]
     action = {"action"} if (path.parents[1] / "action" / path.name).exists() and "action" in attributes else set()
     assert set(attributes) == ATTRIBUTES | action
@@ -29,16 +29,16 @@ def test_it_says_what_it_supports(path: pathlib.Path) -> None:
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_it_names_the_modules_beside_it(path: pathlib.Path) -> None:
-    named = [entry["module"] for entry in documentation(path)["seealso"] if "module" in entry]
-    ours = {"horaedb.cluster." + other.stem for other in MODULES if other != path}
-    assert named
-    assert set(named) <= ours
+def test_every_module_refers_to_other_modules_of_the_collection(path: pathlib.Path) -> None:
+    referenced = [entry["module"] for entry in documentation(path)["seealso"] if "module" in entry]
+    other_modules = {"horaedb.cluster." + other.stem for other in MODULES if other != path}
+    assert referenced
+    assert set(referenced) <= other_modules
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_nothing_stands_twice_in_it(path: pathlib.Path) -> None:
-    """Breaks when a key comes twice: YAML takes the last one without a word, and ansible-test of ansible-core 2.19 does too."""
+def test_the_documentation_has_no_duplicate_keys(path: pathlib.Path) -> None:
+    """YAML silently uses the last value, and so does ansible-test of ansible-core 2.19."""
     names = ("DOCUMENTATION", "RETURN")
     for node in ast.parse(path.read_text(encoding="utf-8")).body:
         if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) in names:
@@ -46,7 +46,7 @@ def test_nothing_stands_twice_in_it(path: pathlib.Path) -> None:
 
 
 def twice(node: Any) -> list[str]:
-    """Keys that come more than once in one mapping."""
+    """Return the keys that occur more than once in a mapping."""
     if isinstance(node, yaml.SequenceNode):
         return [key for entry in node.value for key in twice(entry)]
     if not isinstance(node, yaml.MappingNode):

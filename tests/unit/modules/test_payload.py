@@ -1,4 +1,4 @@
-"""What is sent to a host for each execution of a module. With the executions that molecule/default counts, it is what a run moves."""
+"""The payload sent to a host for each module execution. Together with the executions that molecule/default counts, it determines a run's traffic."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-# Some 190 KB are Ansible's own.
+# About 190 KB of each payload are Ansible's own code.
 KILOBYTES = {"daemon": 345, "operation": 265, "cluster_ready": 280, "cluster_info": 265}
-# In a process of its own, as Ansible's way to find collections is there for good.
+# Runs in a separate process, because Ansible's collection finder stays installed permanently.
 SIZES = """
 import json, sys
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
@@ -33,8 +33,8 @@ print(json.dumps({name: size(name) for name in sys.argv[2:]}))
 """
 
 
-def test_a_module_brings_along_only_what_it_needs() -> None:
-    """Breaks when a module that every run executes imports half of the collection for one function."""
-    said = subprocess.run([sys.executable, "-c", SIZES, str(ROOT), *KILOBYTES], check=True, capture_output=True, text=True, timeout=60)
-    sizes = json.loads(said.stdout)
+def test_module_payloads_stay_within_their_size_limits() -> None:
+    """A module that every run executes must not import half of the collection for one function."""
+    process = subprocess.run([sys.executable, "-c", SIZES, str(ROOT), *KILOBYTES], check=True, capture_output=True, text=True, timeout=60)
+    sizes = json.loads(process.stdout)
     assert {name: size for name, size in sizes.items() if size > KILOBYTES[name] * 1000} == {}

@@ -1,4 +1,4 @@
-"""The gate on what the real daemons answered: the same bytes, served by the world."""
+"""The health checks, run on captured responses of the real daemons, which the fake cluster serves."""
 
 from __future__ import annotations
 
@@ -43,11 +43,11 @@ def judge(world):
     return checks.problems(topology, observe(topology))
 
 
-def test_all_well(dynamic):
+def test_a_healthy_cluster_has_no_problems(dynamic):
     assert judge(dynamic) == []
 
 
-def test_the_mapping_is_lost_while_all_nodes_serve(dynamic):
+def test_a_lost_shard_map_is_reported_although_all_nodes_serve(dynamic):
     """Diagnosis and nodes report no problem, although every table is unreachable."""
     dynamic.view_is("node shards, mapping lost while all nodes serve")
     dynamic.diagnosis_is("diagnose, mapping lost while all nodes serve")
@@ -56,7 +56,7 @@ def test_the_mapping_is_lost_while_all_nodes_serve(dynamic):
     assert "shards 1, 2, 7 are mapped to no data node, although data node db1" in texts[1]
 
 
-def test_three_shards_have_no_node(dynamic):
+def test_shards_without_a_data_node_are_reported(dynamic):
     dynamic.view_is("node shards, three shards have no node")
     dynamic.diagnosis_is("diagnose, a node just came back and its shards are not open yet")
     dynamic.nodes["db3"].shards = {entry["id"]: entry["status"] for entry in captured("dynamic", "db shards, opening")}
@@ -65,7 +65,7 @@ def test_three_shards_have_no_node(dynamic):
     assert any(text.startswith("shard 5 is mapped to no data node, although data node db3") for text in texts)
 
 
-def test_shards_that_cannot_be_opened(dynamic):
+def test_shards_that_cannot_be_opened_are_reported(dynamic):
     dynamic.diagnosis_is("diagnose, shards that cannot be opened (local storage under dynamic)")
     dynamic.nodes["db2"].shards = {entry["id"]: entry["status"] for entry in captured("dynamic", "db shards, one that cannot be opened")}
     texts = [problem.text for problem in judge(dynamic)]
@@ -73,17 +73,16 @@ def test_shards_that_cannot_be_opened(dynamic):
     assert "shards 5, 6 are partialOpen on 172.29.0.41:8831, according to HoraeMeta" in texts
 
 
-def test_the_view_names_a_dead_node(dynamic):
+def test_shards_mapped_to_a_dead_node_are_reported(dynamic):
     dynamic.nodes["db3"].stop()
     texts = [problem.text for problem in judge(dynamic)]
     assert "shards 3, 5, 6 are mapped to data node db3 (%s), which doesn't answer" % dynamic.nodes["db3"].name in texts
 
 
 @pytest.mark.parametrize("path", ["/debug/leader", "/api/v1/clusters"])
-def test_static_answers_are_understood(world, path):
-    """The captured answers of a static cluster are parsed without errors."""
+def test_captured_responses_of_a_static_cluster_are_parsed_without_errors(world, path):
     world.broken[path] = (200, captured("horaemeta", path.rsplit("/", 1)[-1]))
-    seen = observe(world.topology)
-    assert not [error for member in seen.members for error in member.errors]
+    observation = observe(world.topology)
+    assert not [error for member in observation.members for error in member.errors]
     if path == "/api/v1/clusters":
-        assert seen.cluster.entry.batch_size == 4294967295
+        assert observation.cluster.entry.batch_size == 4294967295

@@ -15,7 +15,7 @@ def judge(world, **options):
 
 
 def remember(world, shards=None):
-    """Records the present view, or another one."""
+    """Write the assignment record from the current shard map, or from `shards`."""
     record = Assignment("defaultCluster", world.topology_type, shards or dict(world.view), tuple(n.name for n in world.nodes.values()))
     world.kv[assignment.key("defaultCluster")] = (record.to_json(), 7)
 
@@ -160,28 +160,28 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_one_thing_is_wrong(world, case):
+def test_each_defect_is_reported_with_its_kind_and_message(world, case):
     break_it, expected = CASES[case]
     labels = {host: node.name for host, node in world.nodes.items()}
     labels.update({host: str(member.api.port) for host, member in world.members.items()})
     topology = world.topology
     assert checks.problems(topology, observe(topology, timeout=1.0)) == []
     break_it(world)
-    found = checks.problems(topology, observe(topology, timeout=1.0))
-    assert [problem.kind for problem in found] == [kind for kind, _text in expected]
-    for problem, (_kind, text) in zip(found, expected):
+    problems = checks.problems(topology, observe(topology, timeout=1.0))
+    assert [problem.kind for problem in problems] == [kind for kind, _text in expected]
+    for problem, (_kind, text) in zip(problems, expected):
         assert text.format(**labels) in problem.text
 
 
-def test_nothing_answers(world):
+def test_a_stopped_cluster_reports_every_daemon_as_silent(world):
     topology = world.topology
     world.stop()
-    found = checks.problems(topology, observe(topology))
-    assert {problem.kind for problem in found} == {checks.SILENT}
-    assert len(found) == 6
+    problems = checks.problems(topology, observe(topology))
+    assert {problem.kind for problem in problems} == {checks.SILENT}
+    assert len(problems) == 6
 
 
-def test_members_without_nodes_wait_for_the_configured_node_count(world):
+def test_an_empty_shard_map_is_reported_with_the_required_node_count(world):
     world.view = []
     for node in world.nodes.values():
         node.shards = {}
@@ -190,7 +190,7 @@ def test_members_without_nodes_wait_for_the_configured_node_count(world):
     ]
 
 
-def test_a_dynamic_cluster_may_move_shards_and_knows_its_cure(make_world):
+def test_a_dynamic_cluster_accepts_moved_shards_and_suggests_a_leadership_move(make_world):
     world = make_world(topology_type="dynamic")
     remember(world, {**dict(world.view), 3: world.nodes["db2"].name})
     assert judge(world) == []
@@ -212,27 +212,27 @@ def test_a_dynamic_cluster_may_move_shards_and_knows_its_cure(make_world):
         ({"db3": []}, ["shards 2, 5 are on data node db3 ({db3}) and expected elsewhere", "shards 2, 5 instead of none"]),
     ],
 )
-def test_expected_shards(world, expect, texts):
-    found = judge(world, expect=expect)
-    assert len(found) == len(texts)
-    for problem, text in zip(found, texts):
+def test_differences_from_the_expected_shards_are_reported(world, expect, texts):
+    problems = judge(world, expect=expect)
+    assert len(problems) == len(texts)
+    for problem, text in zip(problems, texts):
         assert text.format(**{host: node.name for host, node in world.nodes.items()}) in problem.text
 
 
 @pytest.mark.parametrize(
     "break_it", [lambda w: w.nodes["db2"].stop(), lambda w: w.nodes["db2"].shards.update({1: "Opening"}), lambda w: drop(w, "db2", 1)]
 )
-def test_a_node_that_is_about_to_be_restarted_may_be_in_trouble(world, break_it):
+def test_problems_of_the_node_to_be_restarted_are_ignored(world, break_it):
     world.diagnose.update(unregisteredShards=[1])
     topology = world.topology
     break_it(world)
-    seen = observe(topology, timeout=1.0)
-    assert checks.problems(topology, seen)
-    assert checks.problems(topology, seen, without="db2") == []
-    assert checks.problems(topology, seen, without="db1")
+    observation = observe(topology, timeout=1.0)
+    assert checks.problems(topology, observation)
+    assert checks.problems(topology, observation, without="db2") == []
+    assert checks.problems(topology, observation, without="db1")
 
 
-def test_what_was_forgotten_of_it_counts(world):
+def test_forgotten_shards_of_the_node_to_be_restarted_are_still_reported(world):
     remember(world)
     unmap(world, 1)
     drop(world, "db2", 1)

@@ -14,21 +14,21 @@ from tests.unit.helpers.cluster_world import World
 
 
 def recorded(world: World) -> None:
-    seen = observe(world.topology)
-    assert verify.assignment_of(world.topology, seen).shards
-    verify.write_record(world.topology, seen, verify.assignment_of(world.topology, seen), 1.0)
+    observation = observe(world.topology)
+    assert verify.assignment_of(world.topology, observation).shards
+    verify.write_record(world.topology, observation, verify.assignment_of(world.topology, observation), 1.0)
 
 
 def give(world: World, shard: int, new: str) -> None:
-    """As HoraeMeta does it."""
+    """Move a shard to another data node, as HoraeMeta does."""
     [old] = [node for node in world.nodes.values() if shard in node.shards]
     world.nodes[new].shards[shard] = old.shards.pop(shard)
     world.view = [(number, world.nodes[new].name if number == shard else name) for number, name in world.view]
 
 
 @pytest.mark.parametrize(("kind", "found"), [("dynamic", ("db1",)), ("static", ())])
-def test_a_data_node_whose_shard_went_elsewhere_is_known(make_world: Callable[..., World], kind: str, found: tuple[str, ...]) -> None:
-    """Breaks when it isn't restarted before the shard comes back, which loses rows."""
+def test_a_node_that_lost_a_shard_is_a_former_owner_if_dynamic(make_world: Callable[..., World], kind: str, found: tuple[str, ...]) -> None:
+    """Rows are lost unless the node is restarted before the shard returns to it."""
     world = make_world(topology_type=kind)
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
     recorded(world)
@@ -37,25 +37,25 @@ def test_a_data_node_whose_shard_went_elsewhere_is_known(make_world: Callable[..
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == found
 
 
-def test_who_had_the_shards_of_another_is_known_until_it_was_restarted(make_world: Callable[..., World]) -> None:
-    """Breaks when a shard may return to a process that had it while its data node was away. The map looks unchanged, but rows would be lost."""
+def test_temporary_shard_owners_stay_recorded_until_they_are_restarted(make_world: Callable[..., World]) -> None:
+    """The shard map looks unchanged, but rows are lost if a shard returns to a process that held it while its data node was down."""
     world = make_world(topology_type="dynamic", nodes=3)
     topology = world.topology
     recorded(world)
     moved_shards.note_return(topology, ["db1", "new"], 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db2", "db3")
-    # The next proof finds the same, and writes it down again.
+    # The next final test finds the same shard map and writes the record again.
     recorded(world)
     moved_shards.note_restart(topology, "db2", 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db3",)
-    # Its own process is new. The other running processes had its shards.
+    # db3 has a new process. The other running processes had its shards.
     moved_shards.note_return(topology, ["db3"], 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db1", "db2")
 
 
 @pytest.mark.parametrize("returned", [["db1", "db2", "db3"], ["db4"], []])
 def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(make_world: Callable[..., World], returned: list[str]) -> None:
-    """Breaks when all nodes are restarted again after stop.yml, or because a data node has joined."""
+    """Otherwise all nodes would be restarted again after stop.yml, or after a data node has joined."""
     world = make_world(topology_type="dynamic", nodes=3)
     recorded(world)
     [*_, last] = world.topology.nodes
@@ -65,7 +65,7 @@ def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(make_world: Call
 
 
 def test_the_former_owners_of_a_replaced_node_are_found(make_world: Callable[..., World]) -> None:
-    """Breaks when a replaced or moved data node takes shards from processes that aren't restarted."""
+    """A replaced or moved data node takes shards from other processes, which must then be restarted."""
     world = make_world(topology_type="dynamic", nodes=3)
     recorded(world)
     [first, *others] = world.topology.nodes
@@ -74,8 +74,8 @@ def test_the_former_owners_of_a_replaced_node_are_found(make_world: Callable[...
     assert moved_shards.former_owners(topology, observe(topology)) == ("db2", "db3")
 
 
-def test_the_wait_includes_a_new_node(make_world: Callable[..., World]) -> None:
-    """Breaks when a run ends before the shards that a new data node takes have moved."""
+def test_the_settled_check_waits_until_a_new_node_has_a_shard(make_world: Callable[..., World]) -> None:
+    """A run must not end before the shards of a new data node have moved to it."""
     world = make_world(topology_type="dynamic", nodes=3)
     for shard in (2, 5):
         give(world, shard, "db1")

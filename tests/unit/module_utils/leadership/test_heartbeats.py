@@ -1,4 +1,4 @@
-"""The moment for a planned move, and the rhythm of the scheduler, from what the leader writes down of each heartbeat."""
+"""The timing of a planned leadership move and of the scheduler's tick, derived from the leader's heartbeat records."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def node_value(name, touched):
 
 
 class Time:
-    """Its own time: heartbeats come at their phases of a period of 2 s, and the leader's clock is far from this one's."""
+    """A fake clock that sends heartbeats at their phases of a 2 s period. The leader's clock has a large offset from it."""
 
     def __init__(self, world, phases):
         self.world, self.phases, self.now = world, phases, 100.0
@@ -47,7 +47,7 @@ def leader(world):
     return world.topology.member(world.leader)
 
 
-def test_the_time_of_a_real_one_is_read():
+def test_the_time_is_read_from_a_real_heartbeat_record():
     assert heartbeats.last_touch(b"\n\r10.8.0.0:8831\x12\x03\x08\xb8\x17\x18\x91\xd9\xf1\xe3\xa14") == 1795774246.033
     assert heartbeats.last_touch(node_value("db", 1795774311.569)) == 1795774311.569
 
@@ -66,8 +66,8 @@ def test_the_largest_gap_wraps_around(arrivals, gap):
 
 
 @pytest.mark.parametrize("phases", [(0.0, 0.3, 0.5), (1.9, 0.1, 0.8), (0.7,)])
-def test_a_planned_move_is_requested_in_a_gap(world, phases):
-    """Breaks when a move is requested at a random moment. A heartbeat deadlocks a new leader that is loading."""
+def test_a_planned_move_is_requested_in_a_gap_between_heartbeats(world, phases):
+    """A heartbeat deadlocks a new leader that is still loading."""
     time = Time(world, phases)
     start, length = heartbeats.largest_gap(list(phases), 2.0)
     assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, time) == pytest.approx(length, abs=0.1)
@@ -104,8 +104,8 @@ def test_no_wait_for_an_unreachable_leader(world):
     assert heartbeats.until_tick(topology, member, 3.5, 0.3, time) is None
 
 
-def test_the_next_data_node_knows_when_the_scheduler_ticks(world):
-    """Breaks when each data node of a roll costs an election."""
+def test_the_next_scheduler_tick_is_computed_from_the_recorded_leadership_start(world):
+    """Otherwise each data node of a rolling restart would cost an election."""
     time = Time(world, (0.2, 1.1, 1.5))
     began = time.now
     heartbeats.remember(world.topology, leader(world), began, 2.0, time)
@@ -115,11 +115,11 @@ def test_the_next_data_node_knows_when_the_scheduler_ticks(world):
 
 
 @pytest.mark.parametrize("changed", ["term", "leader", "old", "nothing", "nonsense", "future"])
-def test_a_rhythm_that_may_be_another_one_is_not_used(world, changed):
+def test_an_outdated_or_invalid_leadership_start_is_not_used(world, changed):
     time = Time(world, (0.2,))
     heartbeats.remember(world.topology, leader(world), time.now, 2.0, time)
     key = heartbeats.key("defaultCluster")
-    noted = Began.from_json(world.kv[key][0])
+    leadership_start = Began.from_json(world.kv[key][0])
     if changed == "term":
         world.term += 1
     elif changed == "leader":
@@ -130,12 +130,12 @@ def test_a_rhythm_that_may_be_another_one_is_not_used(world, changed):
         world.put(key, "{}")
     else:
         shift = {"old": -heartbeats.OLDEST - 1, "future": 60.0}[changed]
-        world.put(key, Began(noted.leader, noted.term, noted.since + shift).to_json())
+        world.put(key, Began(leadership_start.leader, leadership_start.term, leadership_start.since + shift).to_json())
     assert heartbeats.until_tick(world.topology, leader(world), 3.5, 2.0, time) is None
 
 
-def test_a_roll_of_three_moves_the_leadership_once(world):
-    """The elections of a roll, counted: each may hang."""
+def test_a_rolling_restart_of_three_nodes_moves_the_leadership_once(world):
+    """Every election can end in a hung leader."""
     time = Time(world, (0.2, 0.9, 1.6))
     for host in ("db1", "db2", "db3"):
         restart.for_restart({"topology": world.topology.to_dict(), "host": host, "in_step": True}).before_restart(time)
@@ -143,8 +143,8 @@ def test_a_roll_of_three_moves_the_leadership_once(world):
     assert len(world.moves) == 1
 
 
-def test_a_members_roll_and_a_data_nodes_roll_move_it_once(world):
-    """The move away from the leader, which is restarted last, also provides the time for the data nodes' restarts."""
+def test_rolling_restarts_of_members_and_data_nodes_share_one_leadership_move(world):
+    """The leader is restarted last, and the move away from it also provides the timing for the data nodes' restarts."""
     time = Time(world, (0.2, 0.9, 1.6))
     for host in ("meta2", "meta3", "meta1"):
         transfer.Wish(world.topology, "away", host, 2.0).fulfil(10.0, time)
@@ -155,8 +155,8 @@ def test_a_members_roll_and_a_data_nodes_roll_move_it_once(world):
     assert len(world.moves) == 1
 
 
-def test_a_stopped_data_node_is_seen_silent_before_the_leadership_moves(world):
-    """Breaks when the keeper beside the new leader takes the node for heard, and moves the leadership a second time."""
+def test_the_leadership_moves_only_after_a_stopped_node_counts_as_silent(world):
+    """Otherwise the new leader's keeper sees a recent heartbeat of the node, and moves the leadership a second time."""
     until = restart.until_protected({"topology": world.topology.to_dict(), "host": "db1"})
     assert "only just stopped" in until.poll(0.3)
     assert "only just stopped" in until.poll(0.3 + restart.SILENT - 0.1)
@@ -171,5 +171,5 @@ def test_a_data_node_that_is_slow_to_stop_is_protected_at_once(world):
     assert len(world.moves) == 1
 
 
-def test_a_period_is_two_thirds_of_the_lease(world):
+def test_the_heartbeat_period_is_two_thirds_of_the_lease(world):
     assert Heartbeats(world.topology, leader(world)).period == pytest.approx(2.0)

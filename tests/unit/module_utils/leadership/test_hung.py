@@ -22,7 +22,7 @@ from tests.unit.helpers.cluster_world import SWALLOWED
 
 @pytest.fixture(autouse=True)
 def short(monkeypatch):
-    """Long enough for a loaded machine, and short enough for a test."""
+    """Use timeouts that are long enough for a loaded machine and short enough for a test."""
     monkeypatch.setattr(read, "ROUTED_TIMEOUT", 0.4)
     monkeypatch.setattr(hung, "KEEPERS", 0.0)
 
@@ -36,16 +36,16 @@ def states(world):
 
 
 def test_only_the_hung_leader_counts_as_hung(world):
-    """Breaks when a follower, which forwards to it and looks as dead, is taken for hung: it would be killed."""
+    """A follower forwards requests to the hung leader and looks just as dead. It must not be killed."""
     world.hangs = {"meta1"}
     assert states(world) == {"meta1": State.HUNG, "meta2": State.WELL, "meta3": State.WELL}
 
 
-def test_a_member_that_hangs_and_leads_no_longer_is_still_seen(world):
-    """It names itself permanently and blocks its clients, even beside a healthy leader."""
+def test_a_hung_former_leader_is_still_detected(world):
+    """It reports itself as the leader permanently and blocks its clients, even if there is a healthy leader."""
     world.hangs, world.leader = {"meta2"}, "meta1"
-    seen = look(world)
-    assert (seen.hung, seen.leader, seen.member("meta1").answers) == (("meta2",), "meta1", True)
+    observation = look(world)
+    assert (observation.hung, observation.leader, observation.member("meta1").answers) == (("meta2",), "meta1", True)
 
 
 @pytest.mark.parametrize(
@@ -58,68 +58,71 @@ def test_a_member_that_hangs_and_leads_no_longer_is_still_seen(world):
         (lambda world: world.broken.update({"/api/v1/clusters": (500, {"status": "error", "error": "busy"})}), State.WELL),
     ],
 )
-def test_what_only_looks_like_it_is_something_else(world, broken, state):
+def test_other_member_failures_are_not_reported_as_a_hang(world, broken, state):
     world.hangs = {"meta1"} if state is State.NO_QUORUM else set()
     broken(world)
     assert states(world)["meta1"] is state
 
 
-def test_a_leader_that_answers_the_second_time_is_slow(world):
-    questions = []
+def test_a_leader_that_answers_only_the_second_request_is_slow(world):
+    requests = []
     original = world.members["meta1"].forwards_to
 
     def forwards_to():
-        questions.append(1)
-        world.hangs = {"meta1"} if len(questions) == 1 else set()
+        requests.append(1)
+        world.hangs = {"meta1"} if len(requests) == 1 else set()
         return original()
 
     world.members["meta1"].forwards_to = forwards_to
-    seen = look(world, nodes=(), cluster=False)
-    assert seen.member("meta1").state is State.SLOW
-    assert not checks.member_problems(world.topology, seen)
+    observation = look(world, nodes=(), cluster=False)
+    assert observation.member("meta1").state is State.SLOW
+    assert not checks.member_problems(world.topology, observation)
 
 
-def test_a_leader_that_is_deposed_during_the_request_does_not_hang(world):
-    """Breaks when a member is killed that was only slow to give way to the next leader."""
-    questions = []
+def test_a_leader_deposed_during_the_request_does_not_count_as_hung(world):
+    """A member that was only slow to hand over to the next leader must not be killed."""
+    requests = []
 
     def forwards_to():
-        questions.append(1)
-        if len(questions) == read.ROUTED_ASKED:
+        requests.append(1)
+        if len(requests) == read.ROUTED_ASKED:
             world.broken["/debug/leader"] = (200, {"status": "success", "data": world.topology.member("meta2").client_url})
         return "meta1"
 
     world.hangs = {"meta1"}
     world.members["meta1"].forwards_to = forwards_to
-    seen = look(world, members=["meta1"], nodes=(), cluster=False)
-    assert len(questions) == read.ROUTED_ASKED and not seen.hung
+    observation = look(world, members=["meta1"], nodes=(), cluster=False)
+    assert len(requests) == read.ROUTED_ASKED and not observation.hung
 
 
-def test_a_leader_that_failed_the_question_is_not_ready(world):
-    """Breaks when a wait takes a leader's name for its answer."""
+def test_a_leader_that_fails_the_routed_request_is_not_ready(world):
+    """A known leader name doesn't prove that the leader serves requests."""
     world.broken["/api/v1/clusters"] = (500, {"status": "error", "error": "busy"})
     assert "hasn't answered a request" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
 
 
 @pytest.mark.parametrize("none", [[], None])
 def test_a_leader_that_has_not_loaded_its_clusters_is_not_ready(world, none):
-    """Breaks when a restarted only member, whose name is still the leadership of its process before, is given a data node, which dies of its answer."""
+    """After a restart, a single member is still named as the leader from its previous process.
+
+    A data node that is started then dies of the member's response.
+    """
     world.broken["/api/v1/clusters"] = (200, {"status": "success", "data": none})
     assert "meta1 is the leader, but has no cluster yet" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
 
 
-def test_an_observation_keeps_it_on_its_way(world):
+def test_the_hung_state_survives_a_json_round_trip(world):
     world.hangs = {"meta1"}
-    seen = look(world)
-    again = Observation.from_dict(json.loads(json.dumps(seen.to_dict())))
-    assert again.hung == ("meta1",)
-    assert again.member("meta1").routed is Routed.SILENT
-    assert again.lives
+    observation = look(world)
+    decoded = Observation.from_dict(json.loads(json.dumps(observation.to_dict())))
+    assert decoded.hung == ("meta1",)
+    assert decoded.member("meta1").routed is Routed.SILENT
+    assert decoded.lives
 
 
 @pytest.mark.parametrize("names", ["meta2", ""])
-def test_a_member_that_leads_etcd_alone_hangs_after_the_time_of_an_election(world, names):
-    """Breaks when a deadlock of a member that stepped down is never seen: no leader, and everybody looks well."""
+def test_leading_only_etcd_counts_as_hung_after_the_election_time(world, names):
+    """Otherwise the deadlock of a member that stepped down goes undetected: there is no leader, yet all members look healthy."""
     world.leader, world.etcd_leader, clock = names, "meta3", Clock()
     stalls = Stalls(clock)
     for at, hangs in ((0, ()), (6, ()), (10, ()), (10.5, ("meta3",)), (20, ("meta3",))):
@@ -130,17 +133,17 @@ def test_a_member_that_leads_etcd_alone_hangs_after_the_time_of_an_election(worl
 
 
 @pytest.mark.parametrize("names", ["meta2", ""])
-def test_a_leader_does_not_hang_because_a_follower_names_another_one(world, names):
-    """Breaks when a healthy leader is deposed and killed, because a member whose host got another address can't read who leads."""
+def test_a_leader_is_not_hung_because_a_follower_reports_another_leader(world, names):
+    """A member whose host has a new address can't read the leader key. A healthy leader must not be deposed and killed for that."""
     world.members["meta3"].names, clock = names, Clock()
     cure = Cure(world.topology, clock=clock)
     for clock.now in (0, 6, 10.5, 20, 60):
-        seen = cure.judge(look(world, nodes=()))
-        assert (seen.hung, cure.act(seen)) == ((), None)
+        observation = cure.judge(look(world, nodes=()))
+        assert (observation.hung, cure.act(observation)) == ((), None)
     assert world.moves == []
 
 
-def test_an_election_that_goes_on_from_member_to_member_is_no_stall(world):
+def test_repeated_elections_of_different_members_are_not_a_stall(world):
     clock = Clock()
     stalls = Stalls(clock)
     world.leader = "meta1"
@@ -149,38 +152,38 @@ def test_an_election_that_goes_on_from_member_to_member_is_no_stall(world):
         assert stalls.note(look(world, nodes=(), cluster=False)).hung == ()
 
 
-def test_the_gate_names_it_and_the_remedy(world):
+def test_the_health_check_reports_the_hung_member_and_the_kill_command(world):
     world.hangs = {"meta1"}
     problems = [str(problem) for problem in checks.problems(world.topology, look(world))]
     assert any("meta1" in problem and "systemctl kill --signal=SIGKILL horaemeta" in problem for problem in problems)
     assert not any(problem.startswith(("member meta2", "member meta3")) for problem in problems)
 
 
-def test_the_cures_are_read_with_the_record(world):
+def test_reading_the_cures_needs_no_additional_etcd_request(world):
     look(world, identify=True)
-    with_all = [call for call in world.etcd_calls if call == "/v3/kv/range"]
+    range_calls = [call for call in world.etcd_calls if call == "/v3/kv/range"]
     world.etcd_calls.clear()
     look(world)
-    assert len(with_all) == len([call for call in world.etcd_calls if call == "/v3/kv/range"]) == 1
+    assert len(range_calls) == len([call for call in world.etcd_calls if call == "/v3/kv/range"]) == 1
 
 
 @pytest.mark.parametrize("state", ["away", "moved"])
-def test_a_leader_that_hangs_hands_over(world, state):
+def test_a_hung_leader_hands_over_its_leadership(world, state):
     world.hangs = {"meta1"}
     moved = Wish(world.topology, state, "meta1" if state == "away" else None, 2.0).fulfil(20.0)
     assert moved.after == "meta2"
     assert world.moves == [("meta1", "meta2")]
 
 
-def test_a_move_whose_new_leader_hangs_goes_on_to_the_next(world):
-    """Breaks when a move ends with a leader that never answered, or with the original leader."""
+def test_a_move_continues_to_the_next_member_if_the_successor_hangs(world):
+    """A move must not end with a leader that never responded, or with the original leader."""
     world.hangs_when_elected = 1
     assert Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0).after == "meta3"
     assert world.moves == [("meta1", "meta2"), ("meta2", "meta3")]
 
 
 def test_a_move_reports_the_hung_members_if_no_successor_is_left(world):
-    """Breaks when a playbook waits in vain for members that only a kill on their own hosts can bring back."""
+    """Only a kill on their own hosts brings them back, so the playbook would wait in vain."""
     world.hangs_when_elected = 2
     with pytest.raises(TransferRefused) as refused:
         Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0)
@@ -188,8 +191,8 @@ def test_a_move_reports_the_hung_members_if_no_successor_is_left(world):
     assert world.leader == "meta1"
 
 
-def test_a_member_that_cannot_read_who_leads_is_the_last_choice(world):
-    """Breaks when a member whose host got another address is given the leadership of a leader that hangs: it can't lead either."""
+def test_a_member_that_cannot_read_the_leader_key_is_the_last_choice(world):
+    """A member whose host has a new address can't lead, so it is no replacement for a hung leader."""
     world.hangs, world.members["meta2"].names = {"meta1"}, ""
     assert Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0).after == "meta3"
     assert world.moves == [("meta1", "meta3")]
@@ -202,14 +205,14 @@ def test_a_hung_leader_without_a_successor_is_reported(world):
     assert "meta1" in refused.value.hung
 
 
-def test_what_was_handed_back_by_members_that_hang_was_moved(world):
-    """A leader that is elected again has received no heartbeats. Breaks when an absent node waits for another leader."""
+def test_a_leadership_handed_back_by_hung_members_counts_as_moved(world):
+    """A re-elected leader has received no heartbeats, so an absent node needn't wait for another leader."""
     world.hangs_when_elected = 2
     assert Wish(world.topology, "moved", None, 2.0).fulfil(20.0).after == "meta1"
 
 
 def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
-    """Breaks when everybody waits for its lease: 10 s, and as long again after each change of etcd's leader."""
+    """Otherwise all members wait for the key's lease: 10 s, and another 10 s after each change of etcd's leader."""
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta1")
     cure = Cure(world.topology, 2.0)
@@ -218,7 +221,7 @@ def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
     assert cure.act(cure.judge(look(world, nodes=(), cluster=False))) is None
 
 
-def test_a_leader_key_of_etcd_s_leader_is_left(world):
+def test_a_leader_key_that_names_the_etcd_leader_is_kept(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta2")
     cure = Cure(world.topology, 2.0)
@@ -227,25 +230,24 @@ def test_a_leader_key_of_etcd_s_leader_is_left(world):
 
 
 def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_etcd(world):
-    """Breaks when etcd elects a member whose host got another address: it can't lead, and never answers HoraeMeta's request."""
+    """etcd can elect a member whose host has a new address. That member can't lead, and never answers HoraeMeta's move request."""
     world.leader, world.etcd_leader, world.members["meta1"].names, clock = "meta2", "meta1", "", Clock()
     world.broken["/api/v1/etcd/moveLeader"] = SWALLOWED
     cure = Cure(world.topology, 0.5, clock)
     for clock.now in (0, 10.5):
-        seen = cure.judge(look(world, nodes=(), cluster=False))
-        cure.act(seen)
-    assert (seen.hung, world.moves) == (("meta1",), [("meta1", "meta2")])
+        observation = cure.judge(look(world, nodes=(), cluster=False))
+        cure.act(observation)
+    assert (observation.hung, world.moves) == (("meta1",), [("meta1", "meta2")])
 
 
-def test_a_well_cluster_is_left_alone(world):
+def test_the_cure_changes_nothing_in_a_healthy_cluster(world):
     world.set_leader_key("meta3")
     cure = Cure(world.topology, 2.0)
     assert cure.act(cure.judge(look(world))) is None
     assert (world.moves, world.revoked) == ([], [])
 
 
-def test_the_gate_moves_the_leadership_and_reports_the_hung_member(world):
-    """Breaks when a wait takes a hung leader's cluster for ready, or only waits for it."""
+def test_the_readiness_check_moves_the_leadership_and_reports_the_hung_member(world):
     world.hangs = {"meta1"}
     with pytest.raises(verify.Failed) as failed:
         verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05)
@@ -253,7 +255,7 @@ def test_the_gate_moves_the_leadership_and_reports_the_hung_member(world):
     assert world.moves == [("meta1", "meta2")]
 
 
-def test_the_gate_gives_a_keeper_its_time(world, monkeypatch):
+def test_the_readiness_check_waits_for_a_keeper_to_end_the_hang(world, monkeypatch):
     monkeypatch.setattr(verify, "keepers", lambda *_: 60.0)
     world.hangs, original = {"meta1"}, world.move
 
@@ -265,7 +267,7 @@ def test_the_gate_gives_a_keeper_its_time(world, monkeypatch):
     assert verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05).seen.leader == "meta2"
 
 
-def test_in_check_mode_nothing_is_handed_on(world):
+def test_check_mode_does_not_move_the_leadership_of_a_hung_leader(world):
     world.hangs = {"meta1"}
     with pytest.raises(verify.Failed):
         verify.passed(verify.Gate(world.topology, request_timeout=2.0, dry=True), 1.0, 1, 0.05)
@@ -298,7 +300,7 @@ def cured(world, host="meta1", **more):
     return member, unit
 
 
-def test_a_member_that_hangs_is_killed_once_it_has_handed_on(world):
+def test_a_hung_member_is_killed_after_it_has_handed_over(world):
     world.hangs = {"meta1"}
     member, unit = cured(world)
     assert (unit.kills, world.moves, world.leader) == (1, [("meta1", "meta2")], "meta2")
@@ -306,7 +308,7 @@ def test_a_member_that_hangs_is_killed_once_it_has_handed_on(world):
     assert cure.member == "name-meta1" and "reports itself" in cure.why
 
 
-def test_a_successor_that_hangs_is_met_the_same_way(world):
+def test_a_hung_successor_also_hands_over_and_is_reported(world):
     world.hangs, world.hangs_when_elected = {"meta1"}, 1
     member, unit = cured(world)
     assert world.moves[:2] == [("meta1", "meta2"), ("meta2", "meta3")]
@@ -318,14 +320,14 @@ def test_a_member_that_does_not_hang_is_left_alone(world):
     assert (unit.kills, member.steps, world.moves) == (0, [], [])
 
 
-def test_a_follower_of_a_leader_that_hangs_is_never_killed(world):
+def test_a_follower_of_a_hung_leader_is_never_killed(world):
     world.hangs = {"meta1"}
     _member, unit = cured(world, "meta3")
     assert unit.kills == 0
 
 
-def test_a_keeper_that_was_faster_is_enough(world):
-    """Breaks when a process is killed that has just replaced the hung process."""
+def test_a_member_that_the_keeper_already_restarted_is_not_killed(world):
+    """The process that has just replaced the hung process must not be killed."""
     world.hangs, world.leader = {"meta1"}, "meta2"
 
     def somebody_else(unit):
@@ -344,8 +346,8 @@ def test_a_single_member_is_killed_without_a_successor(make_world):
 
 
 @pytest.mark.parametrize("back", [True, False])
-def test_a_member_that_etcd_needs_is_killed_when_another_one_is_back(world, monkeypatch, back):
-    """Breaks when the kill costs etcd its quorum, while a member that restarts would be back a moment later; or when it waits for a dead one forever."""
+def test_a_kill_waits_a_limited_time_for_a_member_the_quorum_needs(world, monkeypatch, back):
+    """The kill must not cost etcd its quorum if a restarting member is about to return. It must not wait forever for a dead member either."""
     monkeypatch.setattr(hung_member, "SPARED", 60.0 if back else 1.0)
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.members["meta3"].healthy = False
@@ -358,7 +360,7 @@ def test_a_member_that_etcd_needs_is_killed_when_another_one_is_back(world, monk
 
 
 def test_one_member_is_killed_first_if_all_hang(world):
-    """Breaks when each of them waits for another one to take over."""
+    """Otherwise each member would wait for another member to take over."""
     world.hangs = {"meta1", "meta2", "meta3"}
     unit = Unit(world, "meta1")
     member = HungMember(world.topology, "meta1", unit, 2.0)
@@ -366,7 +368,7 @@ def test_one_member_is_killed_first_if_all_hang(world):
     assert (unit.kills, world.hangs) == (1, {"meta2", "meta3"})
 
 
-def test_the_quorum_is_kept_where_others_are_down(world):
+def test_a_hung_leader_is_not_killed_while_the_others_are_unhealthy(world):
     world.hangs = {"meta1"}
     for host in ("meta2", "meta3"):
         world.members[host].healthy = False
@@ -375,15 +377,15 @@ def test_the_quorum_is_kept_where_others_are_down(world):
     assert unit.kills == 0
 
 
-def test_a_member_that_was_cured_too_often_is_left_for_a_human(world):
+def test_a_member_that_was_cured_too_often_is_left_to_the_operator(world):
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.add_cures(*cures.MOST * ["meta1"])
     with pytest.raises(TransferRefused, match="6 times"):
         cured(world)
 
 
-def test_another_member_s_cure_makes_room(world):
-    """Breaks when hangs of several members count as hangs of a single member."""
+def test_a_cure_of_another_member_resets_the_cure_count(world):
+    """Hangs of several members must not count as hangs of a single member."""
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.add_cures(*cures.MOST * ["meta1"], "meta2", "meta1")
     assert cured(world)[1].kills == 1
@@ -401,6 +403,6 @@ def test_only_the_last_cures_are_kept():
     assert cures.too_many(keys[:50]) == []
 
 
-def test_hung_has_its_own_timeouts():
-    """The second sign is worth as much as the first, and a stall is longer than any election that was seen."""
+def test_the_stall_timeout_is_longer_than_the_settling_time():
+    """A stall counts as much as the first sign of a hang, so it must last longer than any observed election."""
     assert ELECTION > transfer.SETTLED

@@ -1,4 +1,7 @@
-"""Shard locks: no data node is stopped while one waits for its only renewal, no member as that comes, and a node that is stopped for long leaves none."""
+"""Shard locks and stops.
+
+No data node is stopped while a lock waits for its only renewal, and no member when that renewal is due. A data node that is stopped for long leaves no locks.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from tests.unit.helpers.clock import Clock
 
 
 class Renewals(Clock):
-    """Each sleep lets the world go on."""
+    """A clock that renews all leases once `renewed_after` seconds have passed."""
 
     def __init__(self, world, renewed_after):
         super().__init__()
@@ -32,7 +35,7 @@ def test_a_node_whose_locks_are_renewed_is_restarted_at_once(world, left):
 
 
 def test_a_restart_waits_for_the_late_renewal_of_a_lock(world):
-    """Breaks when a node is stopped while one of its locks waits for its last try: it takes that back with too little left, and panics."""
+    """If a node is stopped while a lock waits for its last renewal attempt, it takes the lock back with too little time left, and panics."""
     clock = Renewals(world, renewed_after=6.0)
     world.hold_lock(0, "db1", 25)
     world.hold_lock(3, "db1", 14)
@@ -41,8 +44,8 @@ def test_a_restart_waits_for_the_late_renewal_of_a_lock(world):
 
 
 @pytest.mark.parametrize(("members", "host"), [(3, "meta2"), (3, "meta1"), (1, "meta1")])
-def test_no_member_is_stopped_while_a_data_node_renews_a_lock_for_the_only_time(make_world, members, host):
-    """Breaks when a member is restarted 22 s after the data nodes: the renewals fail together, and the nodes panic."""
+def test_stopping_a_member_waits_for_the_only_renewal_of_a_lock(make_world, members, host):
+    """If a member is restarted 22 s after the data nodes, all renewals fail together and the nodes panic."""
     world = make_world(members=members)
     clock = Renewals(world, renewed_after=6.0)
     world.hold_lock(0, "db1", 25)
@@ -51,8 +54,8 @@ def test_no_member_is_stopped_while_a_data_node_renews_a_lock_for_the_only_time(
     assert 6.0 <= clock.now < 9.0
 
 
-def test_a_leadership_that_comes_back_during_the_wait_is_moved_again(world):
-    """Breaks when a playbook stops the leader, because the leadership moved during the wait for a lock."""
+def test_a_leadership_that_returns_during_the_wait_is_moved_again(world):
+    """Otherwise a playbook would stop the leader if the leadership moved during the wait for a lock."""
 
     class Elections(Renewals):
         def sleep(self, seconds):
@@ -66,15 +69,15 @@ def test_a_leadership_that_comes_back_during_the_wait_is_moved_again(world):
 
 
 @pytest.mark.parametrize("left", [30, 19, 11, 6])
-def test_a_member_is_stopped_at_once_when_that_renewal_is_far_or_never_comes(world, left):
-    """Breaks when each member's restart takes 12 s more than it has to, or waits for the lock of a node that is dead."""
+def test_a_member_stops_at_once_if_no_lock_renewal_is_imminent(world, left):
+    """Otherwise each member's restart takes 12 s longer than necessary, or waits for the lock of a dead node."""
     clock = Clock()
     world.hold_lock(0, "db1", left)
     Wish(world.topology, "away", "meta2").fulfil(30.0, clock)
     assert clock.now == 0
 
 
-def test_a_leadership_that_moves_without_a_stop_waits_for_no_lock(world):
+def test_a_leadership_move_without_a_stop_does_not_wait_for_locks(world):
     clock = Clock()
     world.hold_lock(0, "db1", 10)
     Wish(world.topology, "moved", None).fulfil(30.0, clock)
@@ -88,15 +91,18 @@ def test_another_nodes_lock_is_not_waited_for(world):
     assert clock.now == 0
 
 
-def test_the_wait_for_a_lock_without_renewals_ends_after_half_of_its_time(world):
+def test_the_wait_for_an_unrenewed_lock_ends_after_half_its_ttl(world):
     clock = Clock()
     world.hold_lock(0, "db1", 14)
     shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), clock=clock)
     assert clock.now == pytest.approx(15)
 
 
-def test_without_etcd_a_restart_is_held_up_for_a_moment_alone(world):
-    """Breaks when a single member that is silent after its start causes a badly timed restart of a data node, or when a dead member blocks the wait."""
+def test_an_unreachable_etcd_delays_a_restart_only_briefly(world):
+    """A single member that doesn't respond yet after its start must not cause a badly timed restart of a data node.
+
+    A dead member must not block the wait either.
+    """
     clock = Clock()
     for member in world.members.values():
         member.stop()
@@ -105,7 +111,7 @@ def test_without_etcd_a_restart_is_held_up_for_a_moment_alone(world):
 
 
 def test_a_stopped_node_leaves_no_lock_behind(world):
-    """Breaks when it does: a node that is back after 12 to 30 s would take them back with too little left, and panic."""
+    """Otherwise a node that returns after 12 to 30 s takes its locks back with too little time left, and panics."""
     for shard, host in ((0, "db1"), (3, "db1"), (1, "db2")):
         world.hold_lock(shard, host, 20)
     restart.until_protected({"topology": world.topology.to_dict(), "host": "db1"}).stopped()
@@ -113,11 +119,11 @@ def test_a_stopped_node_leaves_no_lock_behind(world):
 
 
 @pytest.mark.parametrize("name", ["192.0.2.21:8831", "n" * 127 + ":8831", "n" * 250 + ":8831"])
-def test_a_lock_names_its_holder_in_protobuf(name):
-    """Breaks when the lock's value is taken for the bare name: every lock would then be another node's, and a repair wait for its end."""
+def test_the_lock_holder_is_decoded_from_protobuf(name):
+    """If the value were read as a plain name, every lock would seem to be another node's, and a repair would wait for it to expire."""
     length = len(name)
-    written = bytes([length]) if length < 128 else bytes([length & 127 | 128, length >> 7])
-    assert shard_locks.lock_holder(b"\n" + written + name.encode()) == name
+    varint = bytes([length]) if length < 128 else bytes([length & 127 | 128, length >> 7])
+    assert shard_locks.lock_holder(b"\n" + varint + name.encode()) == name
 
 
 @pytest.mark.parametrize("value", [b"", b"\n", b"\n\x05abc", b"192.0.2.21:8831", b"\n\x80"])

@@ -1,4 +1,4 @@
-"""Leadership goes only to those who can take it, and counts as moved only once all see it moved."""
+"""The leadership goes only to members that can take it, and counts as moved only when all members report the new leader."""
 
 from __future__ import annotations
 
@@ -20,23 +20,23 @@ def fulfil(world, state, host=None, timeout=3.0):
 
 @pytest.fixture
 def impatient(monkeypatch):
-    """Nothing passes by itself in this world, so there is nothing to wait out."""
+    """Skip the settling time, because no failure in the fake cluster ends by itself."""
     monkeypatch.setattr(transfer, "SETTLED", 0.0)
 
 
-def test_away_from_the_leader(world):
+def test_away_moves_the_leadership_off_the_leader(world):
     moved = fulfil(world, "away", "meta1")
     assert (moved.before, moved.after, world.leader) == ("meta1", "meta2", "meta2")
     assert world.moves == [("meta1", "meta2")]
 
 
-def test_away_from_a_follower_is_nothing_to_do(world):
+def test_away_from_a_follower_changes_nothing(world):
     moved = fulfil(world, "away", "meta2")
     assert (moved.before, moved.after) == ("meta1", "meta1")
     assert world.moves == []
 
 
-def test_at_a_host(world):
+def test_at_moves_the_leadership_to_the_host_once(world):
     assert fulfil(world, "at", "meta3").after == "meta3"
     assert fulfil(world, "at", "meta3").before == "meta3"
     assert world.moves == [("meta1", "meta3")]
@@ -48,8 +48,8 @@ def test_moved_changes_the_leader_every_time(world):
 
 
 @pytest.mark.parametrize("answers", [[ELECTION], [ELECTION, ELECTION, ELECTION], [LIE], [LIE, ELECTION]])
-def test_what_the_move_answers_is_not_what_counts(world, answers):
-    """A move may fail in an election, or report success without effect. It is repeated until the new leader is observed."""
+def test_a_move_is_repeated_until_the_new_leader_is_observed(world, answers):
+    """A move request may fail during an election, or report success without effect."""
     world.move_answers = list(answers)
     assert fulfil(world, "away", "meta1").after == "meta2"
     assert len(world.moves) == len(answers) + 1
@@ -75,16 +75,16 @@ def test_only_a_member_in_sync_may_take_over(world, where):
     assert Wish(topology, "moved", None, 0.5).fulfil(3.0).after == "meta3"
 
 
-def test_a_follower_of_the_member_that_is_to_be_stopped_is_waited_for(world):
-    """Breaks when the old leader is stopped while another member still forwards requests to it."""
+def test_a_move_fails_while_a_follower_still_reports_the_old_leader(world):
+    """The old leader must not be stopped while another member still forwards requests to it."""
     world.members["meta3"].names = "meta1"
     with pytest.raises(TransferRefused):
         fulfil(world, "away", "meta1", timeout=1.0)
     assert world.leader == "meta2"
 
 
-def test_a_member_that_cannot_read_who_leads_blocks_no_move_and_gets_no_leadership(world):
-    """Breaks when a member whose host got another address keeps the others from being restarted, or is chosen to lead, which it can't."""
+def test_a_member_that_cannot_read_the_leader_key_is_skipped_as_successor(world):
+    """A member whose host has a new address can't lead. It must not block the restart of the other members either."""
     world.members["meta2"].names = ""
     assert fulfil(world, "away", "meta1").after == "meta3"
     assert world.moves == [("meta1", "meta3")]
@@ -109,7 +109,7 @@ def test_the_leader_is_looked_up_for_every_attempt(world):
 @pytest.mark.parametrize("leader", ["meta1", "meta3"])
 @pytest.mark.usefixtures("impatient")
 def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
-    """Whether it leads or not: with meta2 down, neither of the other two can be spared."""
+    """With meta2 down, the quorum needs both other members, whichever of them leads."""
     world.leader = leader
     topology = world.topology
     world.members["meta2"].stop()
@@ -121,15 +121,15 @@ def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
 
 
 @pytest.mark.usefixtures("impatient")
-def test_a_learner_does_not_help_the_quorum(world):
-    """Two voters and a learner: three healthy members, and none of the voters can be spared."""
+def test_a_learner_does_not_count_for_the_quorum(world):
+    """With two voters and a learner, three members are healthy, but the quorum needs both voters."""
     world.members["meta3"].learner = True
     with pytest.raises(TransferRefused, match=r"would leave 1 healthy voting members of 2"):
         fulfil(world, "away", "meta1")
 
 
 @pytest.mark.usefixtures("impatient")
-def test_a_member_that_the_inventory_does_not_have_counts_for_the_quorum(world):
+def test_a_member_outside_the_inventory_counts_for_the_quorum(world):
     world.foreign_members = [{"ID": "77", "name": "a"}, {"ID": "78", "name": "b"}]
     with pytest.raises(TransferRefused, match=r"would leave 2 healthy voting members of 5, and the quorum is 3"):
         fulfil(world, "away", "meta1")
@@ -137,12 +137,12 @@ def test_a_member_that_the_inventory_does_not_have_counts_for_the_quorum(world):
 
 @pytest.mark.usefixtures("impatient")
 def test_either_of_two_members_may_be_stopped_while_both_are_healthy(make_world):
-    """Breaks when no change can ever reach two members."""
+    """Otherwise a cluster with two members could never be changed."""
     assert fulfil(make_world(members=2), "away", "meta1").after == "meta2"
 
 
 @pytest.mark.usefixtures("impatient")
-def test_of_two_members_the_healthy_one_is_kept(make_world):
+def test_the_only_healthy_member_of_two_may_not_be_stopped(make_world):
     world = make_world(members=2)
     world.members["meta1"].healthy = False
     with pytest.raises(TransferRefused, match="get meta1 healthy first"):
@@ -150,28 +150,28 @@ def test_of_two_members_the_healthy_one_is_kept(make_world):
 
 
 @pytest.mark.usefixtures("impatient")
-def test_a_member_that_is_down_itself_may_be_stopped(world):
+def test_a_member_that_is_already_down_may_be_stopped(world):
     topology = world.topology
     world.members["meta3"].stop()
     assert Wish(topology, "away", "meta3", 0.5).fulfil(3.0).after == "meta1"
 
 
 def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
-    """In an election members have no quorum for a moment; that is no reason to refuse."""
+    """Members briefly have no quorum during an election, which is no reason to refuse."""
     monkeypatch.setattr(transfer, "SETTLED", 2.0)
     world.members["meta2"].healthy = False
-    looks = []
+    polls = []
     original = transfer.look
 
     def look(*given):
-        looks.append(1)
-        if len(looks) == 3:
+        polls.append(1)
+        if len(polls) == 3:
             world.members["meta2"].healthy = True
         return original(*given)
 
     monkeypatch.setattr(transfer, "look", look)
     assert fulfil(world, "away", "meta3", timeout=5.0).after == "meta1"
-    assert len(looks) == 3
+    assert len(polls) == 3
 
 
 @pytest.mark.usefixtures("impatient")
@@ -205,14 +205,14 @@ def test_a_prediction_moves_nothing(world, state, host, after):
     assert world.moves == []
 
 
-def test_fresh_hosts_are_not_predicted(world):
+def test_the_prediction_for_fresh_hosts_has_no_leader(world):
     topology = world.topology
     world.stop()
     assert Wish(topology, "away", "meta1").predict().after is None
 
 
 def test_a_member_that_is_killed_late_in_a_move_is_waited_for(world, monkeypatch):
-    """Breaks when a move that met a hang is refused, because the member that was ended for it isn't back yet."""
+    """After a hang, a move must not be refused just because the killed member hasn't returned yet."""
     monkeypatch.setattr(transfer, "SETTLED", 8.0)
     move = transfer.Move(world.topology, lambda host, _before: host != "meta1", 2.0, stopping="meta1")
     world.members["meta3"].healthy = False
@@ -227,7 +227,7 @@ def test_a_member_that_is_killed_late_in_a_move_is_waited_for(world, monkeypatch
 
 
 def test_a_hang_extends_the_wait_for_the_next_member(world, monkeypatch):
-    """Breaks when an upgrade ends red at the second hang in a row: a quorum is missing for longer than one killed member is away."""
+    """After two hangs in a row, the quorum is missing for longer than one killed member is down. An upgrade must not fail then."""
     monkeypatch.setattr(transfer, "SETTLED", 8.0)
     move = transfer.Move(world.topology, lambda host, _before: host != "meta1", 2.0, stopping="meta1")
     world.members["meta3"].healthy = False
@@ -244,25 +244,25 @@ def test_a_hang_extends_the_wait_for_the_next_member(world, monkeypatch):
         move.poll(38.1)
 
 
-def test_a_move_has_the_time_for_two_hangs(world, monkeypatch):
-    """Breaks when a roll ends red at the second hang in a row, because each costs a quorum for some 16 s."""
+def test_the_move_timeout_is_long_enough_for_two_hangs(world, monkeypatch):
+    """Each hang costs the quorum for about 16 s. A rolling restart must not fail at the second hang in a row."""
     monkeypatch.setattr(transfer.Move, "poll", lambda _move, elapsed: "there is no quorum" if elapsed < 45 else None)
     assert Wish(world.topology, "away", "meta1").fulfil(transfer.TIMEOUT, Clock()).elapsed >= 45
 
 
-def test_a_leader_that_is_elected_during_the_move_stays(world, monkeypatch):
-    """Breaks when a newly elected leader has to hand over too, which causes another election."""
-    looks, done = [], ["the leader key named meta2, which doesn't lead, and was released", None]
+def test_a_leader_elected_during_the_move_keeps_the_leadership(world, monkeypatch):
+    """Another handover would cause another election."""
+    polls, cure_results = [], ["the leader key named meta2, which doesn't lead, and was released", None]
     look = transfer.look
-    monkeypatch.setattr(transfer, "look", lambda *given: looks.append(1) or replace(look(*given), leader=None if len(looks) == 1 else "meta1"))
-    monkeypatch.setattr(transfer.Cure, "act", lambda *_given: done.pop(0))
+    monkeypatch.setattr(transfer, "look", lambda *given: polls.append(1) or replace(look(*given), leader=None if len(polls) == 1 else "meta1"))
+    monkeypatch.setattr(transfer.Cure, "act", lambda *_given: cure_results.pop(0))
     move = transfer.Move(world.topology, transfer.anybody_else, 0.5)
     assert move.poll(0.0) is not None and move.poll(1.0) is None
     assert world.moves == []
 
 
-def test_a_hand_over_that_failed_is_no_new_election(world):
-    """Breaks when a member that was only slow goes on to lead, remembers the data node that was stopped for it, and forgets its shards."""
+def test_a_failed_handover_does_not_count_as_a_new_election(world):
+    """Otherwise a member that was only slow remains the leader, still knows the stopped data node, and forgets that node's shards."""
     original = world.move
     world.hangs.add("meta1")
 

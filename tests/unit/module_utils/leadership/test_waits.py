@@ -18,12 +18,12 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import 
         ({"kind": "member", "host": "meta1", "topology": {"cluster": "c"}}, "member"),
     ],
 )
-def test_a_wrong_readiness_is_refused_with_a_sentence(spec, why):
+def test_an_invalid_readiness_option_gets_a_clear_error(spec, why):
     with pytest.raises(ValueError, match=why):
         waits.until_ready(spec)
 
 
-def test_http_and_tcp(world):
+def test_http_and_tcp_waits_pass_or_report_the_failure(world):
     node = world.topology.node("db1")
     good = {"kind": "http", "url": node.http.url + "/"}
     accepting = {"kind": "tcp", "host": node.address, "port": node.grpc_port}

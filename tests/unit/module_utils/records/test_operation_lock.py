@@ -1,4 +1,4 @@
-"""The lock, the journal, the notes of downtimes and the record of the shards, in a real etcd."""
+"""The lock, the journal, the downtime records and the assignment record, in a real etcd."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from tests.unit.helpers.etcd_server import etcd, topology
 
 ANN = Operation("aaaa", "restart.yml", "ann", "laptop", "2026-11-24T10:00:00Z", "laptop boot1", 100, "1")
 BOB = Operation("bbbb", "site.yml --limit db1", "bob", "ci", "2026-11-24T10:05:00Z", "ci boot2", 200, "2")
-# What etcd gives at least; a lease of less is one of so much.
+# etcd's minimum lease; shorter leases are extended to it.
 SHORTEST = 2
 
 
@@ -40,7 +40,7 @@ def port(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
 
 @pytest.fixture
 def cluster(port: int) -> Topology:
-    """Its first member is gone. Nothing is left of the test before."""
+    """A topology whose first member is down. The keys of the previous test are deleted."""
     model = topology(free_port(), port)
     store = Etcd(model.members[1].etcd, Client(5))
     for key in store.range("/ansible/"):
@@ -57,8 +57,8 @@ def entries(cluster: Topology) -> dict[str, JournalEntry]:
     return {entry.operation.id: entry for entry in journal.Journal(cluster).entries()}
 
 
-def test_a_second_operation_is_refused_and_told_of_the_first(lock: OperationLock) -> None:
-    """Breaks when two controllers can work at once, or the refusal doesn't say who, from where, what, since when, and what to type."""
+def test_a_second_operation_is_refused_with_details_of_the_first(lock: OperationLock) -> None:
+    """Two controllers must not work at once. The refusal names the playbook, user, host, start time and the option to break the lock."""
     lock.acquire_lock(ANN, lives=True)
     with pytest.raises(operation_lock.Held) as refused:
         lock.acquire_lock(BOB, lives=True)
@@ -67,8 +67,8 @@ def test_a_second_operation_is_refused_and_told_of_the_first(lock: OperationLock
     assert refused.value.holder == ANN
 
 
-def test_the_same_run_may_begin_twice_and_stays_the_first(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when a run is refused by its own lock, or makes a second entry with another time."""
+def test_acquiring_the_lock_twice_keeps_the_first_journal_entry(lock: OperationLock, cluster: Topology) -> None:
+    """A run must not be refused by its own lock, or add a second entry with another time."""
     lock.acquire_lock(ANN, lives=True)
     again = lock.acquire_lock(replace(ANN, since="2026-11-24T10:00:09Z"), lives=True)
     assert again == ANN
@@ -76,7 +76,7 @@ def test_the_same_run_may_begin_twice_and_stays_the_first(lock: OperationLock, c
 
 
 def test_a_lock_that_is_taken_over_stops_its_former_holder(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when a run goes on to restart hosts although somebody else has taken the cluster over."""
+    """A run must not continue to restart hosts after another run has taken over the cluster."""
     lock.acquire_lock(ANN, lives=True)
     lock.acquire_lock(BOB, lives=True, take_over=[ANN.id])
     with pytest.raises(operation_lock.Lost, match=r"site\.yml --limit db1 by bob on ci") as lost:
@@ -87,8 +87,8 @@ def test_a_lock_that_is_taken_over_stops_its_former_holder(lock: OperationLock, 
     assert entries(cluster)[ANN.id].steps == ()
 
 
-def test_a_run_that_slept_through_somebody_else_s_stops(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when a laptop that wakes up rolls the cluster back to what its inventory said yesterday."""
+def test_a_suspended_run_stops_if_another_run_has_finished_since(lock: OperationLock, cluster: Topology) -> None:
+    """A laptop that wakes up must not roll the cluster back to yesterday's inventory."""
     lock.acquire_lock(ANN, lives=True)
     lock.acquire_lock(BOB, lives=True, take_over=[ANN.id])
     lock.release_lock(BOB, journal.OK, "", {}, {})
@@ -100,15 +100,15 @@ def test_a_run_that_slept_through_somebody_else_s_stops(lock: OperationLock, clu
     assert entries(cluster)[ANN.id].result == journal.INTERRUPTED
 
 
-def test_another_id_takes_nothing_over(lock: OperationLock) -> None:
-    """Breaks when horaedb_cluster_break_lock takes over whatever lock there is, not only the one that the operator has seen."""
+def test_a_takeover_with_another_id_is_refused(lock: OperationLock) -> None:
+    """horaedb_cluster_break_lock must break only the lock that the operator has seen."""
     lock.acquire_lock(ANN, lives=True)
     with pytest.raises(operation_lock.Held):
         lock.acquire_lock(BOB, lives=True, take_over=["cccc"])
 
 
-def test_the_lock_of_a_dead_controller_runs_out_by_itself(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when the key has no lease: a controller that died would block the cluster for ever."""
+def test_the_lock_of_a_dead_controller_expires(lock: OperationLock, cluster: Topology) -> None:
+    """Without a lease on the key, a dead controller would block the cluster permanently."""
     lock.acquire_lock(ANN, lives=True, ttl=SHORTEST)
     deadline = time.monotonic() + 15
     while True:
@@ -121,8 +121,8 @@ def test_the_lock_of_a_dead_controller_runs_out_by_itself(lock: OperationLock, c
     assert entries(cluster)[ANN.id].result == journal.INTERRUPTED
 
 
-def test_a_step_keeps_the_lock_and_can_ask_for_more_time(lock: OperationLock) -> None:
-    """Breaks when steps don't renew the lease, so that a long roll loses its lock in the middle, or a reboot its longer one."""
+def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock) -> None:
+    """A long rolling restart must not lose its lock halfway, and a reboot needs a longer lease."""
     lock.acquire_lock(ANN, lives=True, ttl=SHORTEST)
     began = time.monotonic()
     while time.monotonic() < began + 2 * SHORTEST:
@@ -134,8 +134,8 @@ def test_a_step_keeps_the_lock_and_can_ask_for_more_time(lock: OperationLock) ->
         lock.acquire_lock(BOB, lives=True)
 
 
-def test_a_lock_that_ran_out_is_taken_again_when_nobody_wanted_it(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when a slow step makes the rest of the run fail although the cluster was its own all the time."""
+def test_an_expired_lock_is_reacquired_if_no_other_run_took_it(lock: OperationLock, cluster: Topology) -> None:
+    """A slow step must not fail the rest of the run if no other run has used the cluster."""
     lock.acquire_lock(ANN, lives=True)
     operation_lock.EtcdLock(cluster, 5).release(ANN)
     lock.renew_lock(ANN, "restart db1")
@@ -143,8 +143,7 @@ def test_a_lock_that_ran_out_is_taken_again_when_nobody_wanted_it(lock: Operatio
         lock.acquire_lock(BOB, lives=True)
 
 
-def test_an_operation_leaves_one_entry_and_a_free_lock(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when the journal lacks who did what with which result, from which version to which, or the lock stays."""
+def test_a_finished_operation_records_steps_and_versions_and_frees_the_lock(lock: OperationLock, cluster: Topology) -> None:
     lock.acquire_lock(ANN, lives=True)
     lock.renew_lock(ANN, "restart db1")
     lock.renew_lock(ANN, "restart db2")
@@ -159,8 +158,7 @@ def test_an_operation_leaves_one_entry_and_a_free_lock(lock: OperationLock, clus
     lock.acquire_lock(BOB, lives=True)
 
 
-def test_a_failed_operation_says_during_which_step(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when a failure is journaled as a success, or its step as done."""
+def test_a_failed_operation_records_the_step_that_failed(lock: OperationLock, cluster: Topology) -> None:
     lock.acquire_lock(ANN, lives=True)
     lock.renew_lock(ANN, "restart db1")
     lock.release_lock(ANN, journal.FAILED, "db1: it crashed\nlast words", {}, {})
@@ -171,16 +169,16 @@ def test_a_failed_operation_says_during_which_step(lock: OperationLock, cluster:
     assert lines[-1] == "    db1: it crashed"
 
 
-def test_a_refused_operation_leaves_nothing(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when a run that preflight refused blocks the next one, or stands in the journal as if it had changed something."""
+def test_a_refused_operation_leaves_no_lock_and_no_journal_entry(lock: OperationLock, cluster: Topology) -> None:
+    """A run that preflight refused has changed nothing, and must not block the next run."""
     lock.acquire_lock(ANN, lives=True)
     lock.release_unused_lock(ANN)
     assert journal.Journal(cluster).entries() == []
     lock.acquire_lock(BOB, lives=True)
 
 
-def test_times_are_the_controllers(lock: OperationLock, cluster: Topology, tmp_path: pathlib.Path) -> None:
-    """Breaks when a step that began by one host's clock ends by another's, which may be minutes apart."""
+def test_journal_times_come_from_the_clock_of_the_controller(lock: OperationLock, cluster: Topology, tmp_path: pathlib.Path) -> None:
+    """A step may begin on one host and end on another, and their clocks may be minutes apart."""
     late = journal.clock("2026-11-24T10:00:10Z")
     held = lock.acquire_lock(ANN, lives=True)
     OperationLock(cluster, now=journal.clock("2026-11-24T10:00:07Z"), folder=str(tmp_path)).renew_lock(held, "restart db1")
@@ -192,8 +190,7 @@ def test_times_are_the_controllers(lock: OperationLock, cluster: Topology, tmp_p
         journal.clock("yesterday")
 
 
-def test_the_journal_has_a_bounded_number_of_entries(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when the journal grows for ever, or loses its newest entries instead of its oldest."""
+def test_the_journal_drops_its_oldest_entries_at_the_size_limit(lock: OperationLock, cluster: Topology) -> None:
     store = Etcd(cluster.members[1].etcd, Client(5))
     first = journal.time_of("2026-01-01T00:00:00Z")
     for number in range(journal.KEPT + 10):
@@ -206,24 +203,23 @@ def test_the_journal_has_a_bounded_number_of_entries(lock: OperationLock, cluste
     assert kept[0].operation.id == "old11"
 
 
-def test_status_tells_who_is_at_work_and_what_was_done(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when status.yml can't read what the playbooks wrote."""
+def test_status_reports_the_current_operation_and_the_journal(lock: OperationLock, cluster: Topology) -> None:
     lock.acquire_lock(BOB, lives=True)
     lock.release_lock(BOB, journal.OK, "", {}, {})
     lock.acquire_lock(replace(ANN, since="2026-11-24T11:00:00Z"), lives=True)
-    told = operation_lock.status(cluster, 5, 10)
-    assert (told["operation"]["what"], told["operation"]["who"]) == ("restart.yml", "ann")
-    assert [(entry["operation"]["who"], entry["result"]) for entry in told["journal"]] == [("bob", "ok"), ("ann", "running")]
+    status = operation_lock.status(cluster, 5, 10)
+    assert (status["operation"]["what"], status["operation"]["who"]) == ("restart.yml", "ann")
+    assert [(entry["operation"]["who"], entry["result"]) for entry in status["journal"]] == [("bob", "ok"), ("ann", "running")]
 
 
-def test_without_a_member_that_answers_status_is_empty() -> None:
-    """Breaks when status.yml fails just when somebody needs it: while the members are down."""
+def test_status_is_empty_if_no_member_responds() -> None:
+    """status.yml must not fail while the members are down, when it is needed most."""
     assert operation_lock.status(topology(free_port()), 1, 10) == {"operation": None, "journal": [], "snapshot": None}
 
 
 @pytest.mark.parametrize(("known", "asked"), [(False, 1), (True, 0)])
-def test_a_member_that_is_cut_off_is_asked_last(port: int, known: bool, asked: int) -> None:
-    """Breaks when status.yml waits for a silent member with each of its questions: it took 8 s more just when somebody looks for a fault."""
+def test_a_member_known_to_be_unreachable_is_queried_last(port: int, known: bool, asked: int) -> None:
+    """Waiting for a silent member on every request made status.yml take 8 s longer, just when an operator is looking for a fault."""
     with socket.create_server(("127.0.0.1", 0)) as hole:
         cluster = topology(hole.getsockname()[1], port)
         operation_lock.status(cluster, 0.5, 10, [cluster.members[0].host] if known else [])
@@ -236,11 +232,11 @@ def test_a_member_that_is_cut_off_is_asked_last(port: int, known: bool, asked: i
     assert connections == asked
 
 
-# While there is no cluster: a file on the host.
+# Until the cluster exists, the lock is a file on the host.
 
 
 def test_without_a_cluster_a_file_is_the_lock(lock: OperationLock) -> None:
-    """Breaks when two first deployments can run at once on the same hosts."""
+    """Two first deployments must not run on the same hosts at once."""
     lock.acquire_lock(ANN, lives=False)
     with pytest.raises(operation_lock.Held, match="restart.yml by ann on laptop"):
         lock.acquire_lock(BOB, lives=False)
@@ -248,8 +244,8 @@ def test_without_a_cluster_a_file_is_the_lock(lock: OperationLock) -> None:
     lock.acquire_lock(BOB, lives=False, take_over=[ANN.id])
 
 
-def test_whoever_made_the_cluster_keeps_it_until_the_end(lock: OperationLock) -> None:
-    """Breaks when the second run slips in between the birth of the cluster and the end of the run that made it."""
+def test_the_run_that_creates_the_cluster_keeps_the_lock_until_it_ends(lock: OperationLock) -> None:
+    """A second run must not start between the creation of the cluster and the end of the first run."""
     lock.acquire_lock(ANN, lives=False)
     with pytest.raises(operation_lock.Held):
         lock.acquire_lock(BOB, lives=True)
@@ -259,7 +255,7 @@ def test_whoever_made_the_cluster_keeps_it_until_the_end(lock: OperationLock) ->
 
 
 def test_a_restore_has_one_journal_entry(lock: OperationLock, cluster: Topology) -> None:
-    """Breaks when the lock in the restored etcd gets a new start time, and its entry stays open forever."""
+    """If the lock in the restored etcd got a new start time, its journal entry would stay open forever."""
     lock.acquire_lock(ANN, lives=False)
     lock.acquire_lock(replace(ANN, since="2026-11-24T10:01:30Z"), lives=True)
     lock.release_lock(ANN, journal.OK, "", {}, {})
@@ -267,7 +263,7 @@ def test_a_restore_has_one_journal_entry(lock: OperationLock, cluster: Topology)
 
 
 class Restarting:
-    """A member's client port that nobody listens on for a moment, as when systemd starts the process again. It is held meanwhile, so that nobody takes it."""
+    """A member's client port that refuses connections for a moment, as during a restart by systemd. The port stays bound, so that no other process takes it."""
 
     def __init__(self, etcd_port: int, seconds: float) -> None:
         held = socket.socket()
@@ -304,8 +300,8 @@ class Restarting:
 
 
 @pytest.mark.parametrize("act", ["begin", "step", "end", "drop", "downtime"])
-def test_a_member_that_is_started_again_is_waited_for(cluster: Topology, port: int, tmp_path: pathlib.Path, act: str) -> None:
-    """Breaks when the restart of a single member, or the reboot of an only host, ends an operation at its next step."""
+def test_lock_and_downtime_calls_wait_for_a_restarting_member(cluster: Topology, port: int, tmp_path: pathlib.Path, act: str) -> None:
+    """The restart of a single member, or the reboot of the only host, must not end an operation at its next step."""
     before = OperationLock(cluster, folder=str(tmp_path))
     if act != "begin":
         before.acquire_lock(ANN, lives=True)
@@ -328,7 +324,7 @@ def test_a_member_that_is_started_again_is_waited_for(cluster: Topology, port: i
 
 
 @pytest.mark.parametrize("result", [journal.OK, journal.FAILED])
-def test_patience_has_an_end(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, result: str) -> None:
+def test_the_wait_for_an_unreachable_etcd_is_limited(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, result: str) -> None:
     monkeypatch.setattr(api_etcd, "PATIENCE", 1.5)
     lock = OperationLock(topology(free_port()), 1, folder=str(tmp_path))
     began = time.monotonic()
@@ -337,8 +333,8 @@ def test_patience_has_an_end(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.
     assert 0.9 < time.monotonic() - began < 4
 
 
-def test_a_file_is_let_go_of_where_no_cluster_answers(tmp_path: pathlib.Path) -> None:
-    """Breaks when a first deployment that failed before there was a cluster keeps everybody else out for ten minutes."""
+def test_the_lock_file_is_released_if_no_cluster_responds(tmp_path: pathlib.Path) -> None:
+    """A first deployment that failed before the cluster existed must not block other runs for ten minutes."""
     lock = OperationLock(topology(free_port()), 1, folder=str(tmp_path))
     lock.acquire_lock(ANN, lives=False)
     began = time.monotonic()
@@ -348,8 +344,8 @@ def test_a_file_is_let_go_of_where_no_cluster_answers(tmp_path: pathlib.Path) ->
     lock.acquire_lock(BOB, lives=False)
 
 
-def test_a_file_runs_out_and_a_half_written_one_is_nobodys(tmp_path: pathlib.Path) -> None:
-    """Breaks when a dead controller's file blocks a first deployment for longer than its time, or a torn file for ever."""
+def test_an_expired_or_half_written_lock_file_can_be_taken(tmp_path: pathlib.Path) -> None:
+    """A dead controller's file must not block a first deployment beyond its TTL, nor a truncated file permanently."""
     clock = [1000.0]
     lock = operation_lock.FileLock("default/cluster", str(tmp_path), lambda: clock[0])
     lock.take(ANN, 600)
@@ -372,8 +368,8 @@ def test_a_file_runs_out_and_a_half_written_one_is_nobodys(tmp_path: pathlib.Pat
 # Downtimes
 
 
-def test_a_downtime_keeps_its_beginning_until_it_ends(cluster: Topology) -> None:
-    """Breaks when a repeated begin makes an outage look shorter than it is, or an end leaves the note behind."""
+def test_a_downtime_keeps_its_start_time_until_it_ends(cluster: Topology) -> None:
+    """Beginning a downtime again must not make the outage look shorter, and ending it must remove the record."""
     first, later = downtime.Downtime("2026-11-24T10:00:00Z", "ann"), downtime.Downtime("2026-11-24T11:00:00Z", "bob")
     assert downtime.change(cluster, "db1", first) is None
     assert downtime.change(cluster, "db1", later) == first
@@ -385,8 +381,7 @@ def test_a_downtime_keeps_its_beginning_until_it_ends(cluster: Topology) -> None
     assert downtime.change(cluster, "db1", None) is None
 
 
-def test_the_epilogue_of_a_failure_says_how_things_stand() -> None:
-    """Breaks when an operator is left with an error and no word of which host runs what, and what to type."""
+def test_the_failure_epilogue_reports_the_versions_and_the_next_step() -> None:
     before = {host: {"horaedb": {"version": "2.1.0", "generation": "old"}} for host in ("db1", "db2")}
     after = {**before, "db1": {"horaedb": {"version": "2.2.0", "generation": "new"}}}
     text = journal.epilogue(ANN, "db2: not ready\nits last words", before, after)
@@ -396,14 +391,14 @@ def test_the_epilogue_of_a_failure_says_how_things_stand() -> None:
     assert "run the playbook again" in text
 
 
-def test_a_heading_is_told_with_what_it_announces() -> None:
-    """Breaks when an operator reads that something isn't ready, and not what."""
+def test_the_epilogue_prints_a_heading_with_its_first_detail() -> None:
+    """The heading alone doesn't show what isn't ready."""
     text = journal.epilogue(ANN, "db2: cluster c isn't ready after waiting 60 s:\n  member meta2 doesn't answer\n  more", {}, {})
     assert "restart.yml stopped: db2: cluster c isn't ready after waiting 60 s: member meta2 doesn't answer\n" in text
 
 
-def test_hosts_that_changed_alike_share_a_line() -> None:
-    """Breaks when a hundred hosts make a hundred lines, or a changed configuration isn't told from a new version."""
+def test_hosts_with_the_same_change_share_a_line() -> None:
+    """A hundred hosts must not produce a hundred lines. A configuration change must be distinguishable from a new version."""
 
     def daemon(version: str, generation: str) -> dict[str, str]:
         return {"version": "HoraeDB Server\nHoraeDB version: horaedb-server %s (simulator)" % version, "generation": generation}
@@ -422,16 +417,16 @@ def test_hosts_that_changed_alike_share_a_line() -> None:
     assert journal.changes(after, after) == []
 
 
-def test_a_record_whose_answer_was_lost_is_written(cluster: Topology, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a run says that somebody else has changed what it has written itself."""
-    replaces, lost = Etcd.replace, []
+def test_a_record_write_succeeds_although_its_response_was_lost(cluster: Topology, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A run must not mistake its own write for a change by another run."""
+    original_replace, lost = Etcd.replace, []
 
     def replace_(self: Etcd, *arguments: object) -> bool:
-        done = replaces(self, *arguments)  # type: ignore[arg-type]
+        replaced = original_replace(self, *arguments)  # type: ignore[arg-type]
         if not lost:
-            lost.append(done)
+            lost.append(replaced)
             raise Unreachable("etcd", "the answer was lost")
-        return done
+        return replaced
 
     monkeypatch.setattr(Etcd, "replace", replace_)
     ours, theirs = (Assignment(cluster.cluster, "static", {0: node}, (node,)) for node in ("db1:8831", "db2:8831"))

@@ -1,4 +1,4 @@
-"""A copy that can't be restored, or a restore of one that is spoiled, would be found out when nothing else is left."""
+"""Backup and restore of a data node's directories. A faulty archive or restore would be noticed only when no other copy is left."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def restore(archive: str, *paths: pathlib.Path) -> str:
 
 # gzip is on every Debian, zstd on most.
 @pytest.mark.parametrize("compressor", [name for name in ("zstd", "gzip") if shutil.which(name)])
-def test_a_lost_directory_comes_back(
+def test_a_lost_directory_is_restored_from_its_archive(
     data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, compressor: str
 ) -> None:
     which = shutil.which
@@ -52,12 +52,12 @@ def files(folder: pathlib.Path) -> dict[str, bytes]:
     return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
-def test_what_is_held_is_written_while_the_node_goes_on(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when a copy is of several moments, or when what was held takes room for ever."""
+def test_the_archive_contains_the_held_state_although_the_node_keeps_writing(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """An archive must show a single moment, and the held files must not use disk space permanently."""
     (data / "store" / "1.sst").write_bytes(b"rows")
     held = files(data)
     assert data_copy.hold([str(data), str(data / "wal")])
-    # It writes into the log in place, merges one file into another, and is held again by a run after one that was killed.
+    # The node writes to the log in place and merges files. The second hold is the rerun after a killed run.
     with (data / WAL).open("r+b") as log:
         log.write(b"newer")
     assert data_copy.hold([str(data)])
@@ -75,8 +75,8 @@ def test_what_is_held_is_written_while_the_node_goes_on(data: pathlib.Path, tmp_
         data_copy.save([str(data)], str(tmp_path / "copies"), "db1", held=True)
 
 
-def test_a_copy_that_fails_holds_nothing_any_more(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a share that is full costs the data nodes more of their own disks each day."""
+def test_a_failed_backup_releases_the_held_files(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Otherwise a full backup share would use up more of the data nodes' own disks every day."""
     assert data_copy.hold([str(data)]) and data_copy.release([str(data)], only_look=True) and (data / data_copy.HELD).exists()
     monkeypatch.setattr(data_copy.shutil, "disk_usage", lambda _path: shutil._ntuple_diskusage(100, 99, 1))  # type: ignore[attr-defined]
     with pytest.raises(CopyRefused, match="MiB free"):
@@ -84,7 +84,7 @@ def test_a_copy_that_fails_holds_nothing_any_more(data: pathlib.Path, tmp_path: 
     assert not (data / data_copy.HELD).exists() and not data_copy.release([str(data)])
 
 
-def test_a_disk_without_room_holds_nothing(data: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_nothing_is_held_on_a_full_disk(data: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     before = files(data)
     monkeypatch.setattr(data_copy.shutil, "disk_usage", lambda _path: shutil._ntuple_diskusage(100, 99, 1))  # type: ignore[attr-defined]
     assert not data_copy.hold([str(data)])
@@ -92,8 +92,8 @@ def test_a_disk_without_room_holds_nothing(data: pathlib.Path, monkeypatch: pyte
 
 
 @pytest.mark.parametrize("held", [False, True])
-def test_a_directory_that_is_a_link_is_copied_with_what_it_leads_to(data: pathlib.Path, tmp_path: pathlib.Path, held: bool) -> None:
-    """Breaks when the copy of a node whose data are on another disk has a link in it, and no row."""
+def test_a_symlinked_data_directory_is_archived_with_its_contents(data: pathlib.Path, tmp_path: pathlib.Path, held: bool) -> None:
+    """If a node's data is on another disk, the archive must contain the rows and not just the link."""
     link, rows = tmp_path / "link", files(data)
     link.symlink_to(data)
     assert not held or data_copy.hold([str(link)])
@@ -105,21 +105,21 @@ def test_a_directory_that_is_a_link_is_copied_with_what_it_leads_to(data: pathli
 
 
 @pytest.mark.parametrize("inside", ["wal", "wal/wal"])
-def test_a_link_among_the_data_is_refused(data: pathlib.Path, tmp_path: pathlib.Path, inside: str) -> None:
-    """Breaks when a copy is taken for whole that lacks the log, which is on a faster disk."""
+def test_a_symlink_inside_the_data_directory_is_refused(data: pathlib.Path, tmp_path: pathlib.Path, inside: str) -> None:
+    """The archive would look complete but lack a log that is on a faster disk."""
     (data / inside).rename(tmp_path / "fast")
     (data / inside).symlink_to(tmp_path / "fast")
     with pytest.raises(CopyRefused, match="data/%s is a link" % inside):
         data_copy.refuse([str(data), str(data / "wal")], str(tmp_path / "copies"))
 
 
-def test_a_disk_that_is_not_mounted_is_refused_before_the_node_is_stopped(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
+def test_a_missing_data_directory_is_refused(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
     with pytest.raises(CopyRefused, match="store doesn.t exist"):
         data_copy.refuse([str(data), str(tmp_path / "store")], str(tmp_path / "copies"))
 
 
 def test_one_directory_under_two_names_is_copied_once(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when each is taken for a part of the other, and the copy is empty."""
+    """If each name were treated as a part of the other, the archive would be empty."""
     (tmp_path / "link").symlink_to(data)
     archive, _size = data_copy.save([str(tmp_path / "link"), str(data)], str(tmp_path / "copies"), "db1")
     rows = files(data)
@@ -128,8 +128,8 @@ def test_one_directory_under_two_names_is_copied_once(data: pathlib.Path, tmp_pa
     assert {name: rows[name] for name in rows} == {name: content for name, content in files(data).items() if not name.startswith("replaced-")}
 
 
-def test_a_file_that_loses_its_first_name_while_it_is_packed_does_no_harm(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when HoraeDB merges files meanwhile, and tar's word for that is taken for a failure."""
+def test_tar_exit_status_1_is_accepted_only_for_held_files(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """tar reports a change if HoraeDB merges files during the backup. That doesn't harm held files."""
     assert data_copy.hold([str(data)])
     tar = tmp_path / "bin" / "tar"
     tar.parent.mkdir()
@@ -141,13 +141,13 @@ def test_a_file_that_loses_its_first_name_while_it_is_packed_does_no_harm(data: 
         data_copy.save([str(data)], str(tmp_path / "copies"), "db1")
 
 
-def test_what_lies_there_is_put_aside(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
+def test_a_restore_moves_the_existing_data_to_a_replaced_directory(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
     archive, _size = data_copy.save([str(data)], str(tmp_path / "copies"), "db1")
     (data / WAL).write_bytes(b"newer")
     aside = pathlib.Path(restore(archive, data))
     assert (aside / WAL).read_bytes() == b"newer"
     assert (data / WAL).read_bytes() == b"rows" * 1000
-    # It is no part of the next copy, which would otherwise meet it again.
+    # The replaced directory is excluded from the next archive, or the next restore would collide with it.
     archive, _size = data_copy.save([str(data)], str(tmp_path / "copies"), "db1-again")
     assert data_copy.restore(archive, [str(data)], getpass.getuser(), "2027") == str(data / "replaced-2027")
     assert (aside / WAL).read_bytes() == b"newer"
@@ -161,7 +161,7 @@ def test_what_lies_there_is_put_aside(data: pathlib.Path, tmp_path: pathlib.Path
         (lambda archive: archive.unlink(), "can't be read"),
     ],
 )
-def test_a_spoiled_copy_changes_nothing(data: pathlib.Path, tmp_path: pathlib.Path, spoil: object, why: str) -> None:
+def test_a_damaged_archive_is_refused_and_changes_nothing(data: pathlib.Path, tmp_path: pathlib.Path, spoil: object, why: str) -> None:
     archive, _size = data_copy.save([str(data)], str(tmp_path / "copies"), "db1")
     (data / WAL).write_bytes(b"newer")
     spoil(pathlib.Path(archive))  # type: ignore[operator]
@@ -171,14 +171,14 @@ def test_a_spoiled_copy_changes_nothing(data: pathlib.Path, tmp_path: pathlib.Pa
 
 
 def forget_what_it_was_made_of(archive: str) -> None:
-    """As copies were before that was noted."""
+    """Remove the list of source directories, which older archives don't have."""
     digest = pathlib.Path(archive + data_copy.DIGEST)
     digest.write_text(digest.read_text().splitlines()[0])
 
 
 @pytest.mark.parametrize("older", [False, True])
-def test_a_copy_comes_back_into_a_directory_that_was_moved_since(data: pathlib.Path, tmp_path: pathlib.Path, older: bool) -> None:
-    """Breaks when move.yml makes all copies of before worthless, or the log gets what belongs to the store."""
+def test_an_archive_is_restored_into_a_directory_that_has_moved(data: pathlib.Path, tmp_path: pathlib.Path, older: bool) -> None:
+    """move.yml must not make earlier archives useless, and each directory must get its own files."""
     rows, (log, moved) = files(data), (tmp_path / "a log", tmp_path / "further" / "down")
     log.mkdir()
     (log / "1").write_text("log")
@@ -190,37 +190,37 @@ def test_a_copy_comes_back_into_a_directory_that_was_moved_since(data: pathlib.P
     assert (files(moved), (log / "1").read_text()) == (rows, "log")
 
 
-def test_a_copy_of_several_directories_that_were_moved_is_refused_while_it_is_verified(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when that is found out with the data node stopped, or when the store's data become the log's."""
+def test_verification_refuses_an_archive_whose_directories_cannot_be_matched(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """This must be detected before the data node is stopped, and the store's data must not end up in the log directory."""
     archive, _size = data_copy.save([str(data / "wal"), str(data / "store")], str(tmp_path / "copies"), "db1")
     for others in (["/mnt/a", "/mnt/b"], [str(data / "wal")]):
         with pytest.raises(CopyRefused, match="store and .*wal, .*ambiguous"):
             data_copy.verify(archive, others)
 
 
-def test_a_full_disk_is_named_as_the_reason(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when tar's last line is shown, which says that there were errors before it."""
+def test_a_full_disk_is_reported_as_the_cause(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """tar's last line only reports that there were previous errors."""
     archive, _size = data_copy.save([str(data)], str(tmp_path / "copies"), "db1")
     tar = tmp_path / "bin" / "tar"
     tar.parent.mkdir()
-    said = "tar: wal: Cannot write: No space left on device\ntar: Exiting with failure status due to previous errors"
-    tar.write_text("#!/bin/sh\n[ \"$LC_ALL\" = C ] && echo '%s' >&2 || echo 'tar: Beende mit Fehlerstatus' >&2\nexit 2\n" % said)
+    tar_errors = "tar: wal: Cannot write: No space left on device\ntar: Exiting with failure status due to previous errors"
+    tar.write_text("#!/bin/sh\n[ \"$LC_ALL\" = C ] && echo '%s' >&2 || echo 'tar: Beende mit Fehlerstatus' >&2\nexit 2\n" % tar_errors)
     tar.chmod(0o755)
     monkeypatch.setenv("PATH", "%s:%s" % (tar.parent, os.environ["PATH"]))
     with pytest.raises(CopyRefused, match="No space left on device$"):
         restore(archive, data)
 
 
-def test_a_copy_beside_the_data_is_refused(data: pathlib.Path) -> None:
+def test_an_archive_inside_the_data_directory_is_refused(data: pathlib.Path) -> None:
     with pytest.raises(CopyRefused, match="inside the directory"):
         data_copy.save([str(data)], str(data / "copies"), "db1")
 
 
-def test_a_copy_on_the_disk_of_the_data_has_to_be_asked_for(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when a share that isn't mounted gets its copies on the disk that they are there for."""
+def test_an_archive_on_the_data_disk_requires_an_explicit_option(data: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """If a share isn't mounted, its archives would end up on the disk that they are meant to protect."""
     with pytest.raises(CopyRefused, match="horaedb_data_backup_same_disk=true"):
         data_copy.refuse([str(data)], str(tmp_path / "copies"), same_disk=False)
-    # Another one, which has no room.
+    # Another file system, which has no free space.
     with pytest.raises(CopyRefused, match="MiB free"):
         data_copy.refuse([str(data)], "/proc/copies", same_disk=False)
 
@@ -240,10 +240,10 @@ def test_a_full_disk_is_refused_before_anything_is_written(data: pathlib.Path, t
     ],
     ids=["copy", "move"],
 )
-def test_a_disk_that_fails_is_named(
+def test_a_write_error_is_reported_with_the_target_path(
     module: ModuleType, refusing: ModuleType, options: dict[str, object], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Breaks when the operator reads `None: No space left on device`, which is all that a failed write says of itself."""
+    """The error of a failed write has no file name, so the operator would read `None: No space left on device`."""
 
     def fail(*_: object) -> None:
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))

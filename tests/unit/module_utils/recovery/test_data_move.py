@@ -1,4 +1,4 @@
-"""Data that are moved are the only ones there are: half a copy must never be taken for a whole one, nor somebody else's files for ours."""
+"""The moved data is the only copy. A partial copy must never count as complete, nor foreign files as the daemon's."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def moves(*folders: pathlib.Path) -> list[tuple[str, str]]:
     return [(source, target)]
 
 
-def test_a_move_and_the_same_again(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
+def test_a_move_copies_the_data_and_is_idempotent(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
     new = tmp_path / "disk" / "new"
     data_move.refuse(moves(old, new))
     assert data_move.move(moves(old, new))
@@ -39,8 +39,8 @@ def test_a_move_and_the_same_again(old: pathlib.Path, tmp_path: pathlib.Path) ->
     assert not data_move.give([str(new)], getpass.getuser())
 
 
-def test_most_is_copied_while_the_daemon_runs(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when a node with much data is away for as long as its disk needs, or when it comes back with what was true before the downtime."""
+def test_most_data_is_copied_while_the_daemon_runs(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """The downtime must not last as long as a full copy, and the node must not come back with outdated files."""
     new, store = tmp_path / "new", old / "store" / "0"
     (store / "2.sst").write_bytes(b"merged soon")
     assert data_move.copy_ahead(moves(old, new)) and not data_move.copy_ahead(moves(old, new))
@@ -51,24 +51,24 @@ def test_most_is_copied_while_the_daemon_runs(old: pathlib.Path, tmp_path: pathl
     (old / "manifest").write_bytes(b"3")
     assert data_move.move(moves(old, new))
     assert {path.name: path.read_bytes() for path in new.rglob("*") if path.is_file()} == {"1.sst": ROWS, "3.sst": b"merged", "manifest": b"3"}
-    # Not the time of the last access: this test's own look at the file may move it on.
-    now = (new / "store" / "0" / "1.sst").stat()
-    assert (now.st_ino, now.st_ctime_ns) == (copied.st_ino, copied.st_ctime_ns), "copied once more while the daemon is down"
+    # The access time isn't compared, because this test's own read may change it.
+    current = (new / "store" / "0" / "1.sst").stat()
+    assert (current.st_ino, current.st_ctime_ns) == (copied.st_ino, copied.st_ctime_ns), "copied once more while the daemon is down"
 
 
-def test_another_file_of_the_same_name_is_copied_again(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when a number that the daemon gives twice, because it died before it wrote it down, brings back the former rows."""
+def test_a_changed_file_with_the_same_name_is_copied_again(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """A daemon that dies before it records a file number uses the number again. The move must not bring back the former rows."""
     new = tmp_path / "new"
     data_move.copy_ahead(moves(old, new))
     (old / "store" / "0" / "1.sst").write_bytes(ROWS[::-1])
-    # By a clock that was set back meanwhile.
+    # As if the clock had been set back.
     os.utime(old / "store" / "0" / "1.sst", (1, 1))
     data_move.move(moves(old, new))
     assert (new / "store" / "0" / "1.sst").read_bytes() == ROWS[::-1]
 
 
-def test_what_a_link_leads_to_is_left_alone(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when half a copy is removed together with the disk that a link in it leads to."""
+def test_the_target_of_a_symlink_is_left_alone(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """Removing a partial copy must not delete files on a disk that it links to."""
     (tmp_path / "disk").mkdir()
     (tmp_path / "disk" / "log").write_bytes(ROWS)
     (old / "wal").symlink_to(tmp_path / "disk")
@@ -81,8 +81,8 @@ def test_what_a_link_leads_to_is_left_alone(old: pathlib.Path, tmp_path: pathlib
     assert not data_move.move(moves(old, new))
 
 
-def test_half_a_copy_is_made_anew(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Breaks when a run that was killed leaves a node with a part of its files, or with files of the part before."""
+def test_a_partial_copy_is_replaced(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """A killed run must not leave a node with missing files, or with leftovers of the partial copy."""
     new = tmp_path / "new"
     (new / "store").mkdir(parents=True)
     (new / "store" / "half").write_bytes(ROWS[:7])
@@ -92,7 +92,7 @@ def test_half_a_copy_is_made_anew(old: pathlib.Path, tmp_path: pathlib.Path) -> 
     assert not (new / "store" / "half").exists() and (new / "store" / "0" / "1.sst").read_bytes() == ROWS
 
 
-def test_what_is_refused_while_the_node_serves(old: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsuitable_targets_are_refused_before_the_move(old: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     used = tmp_path / "used"
     used.mkdir()
     (used / "of-somebody").write_text("x")
@@ -105,20 +105,20 @@ def test_what_is_refused_while_the_node_serves(old: pathlib.Path, tmp_path: path
     monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=9))
     with pytest.raises(MoveRefused, match="MiB free"):
         data_move.refuse(moves(old, tmp_path / "new"))
-    # The run that was killed had copied all of it: its successor needs no room for a second copy.
+    # A killed run has already copied everything, so the rerun needs no space for a second copy.
     data_move.move(moves(old, tmp_path / "new"))
     data_move.refuse(moves(old, tmp_path / "new"))
 
 
 def test_a_copy_that_differs_is_not_used(old: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A disk that takes everything and keeps something else. It is told, and the next run copies again."""
+    """Simulates a disk that accepts writes but stores other data. The error is reported, and the next run copies again."""
     new, run = tmp_path / "new", subprocess.run
 
     def spoil(command: list[str], **options: object) -> subprocess.CompletedProcess[str]:
-        done = run(command, **options)  # type: ignore[call-overload]
+        process = run(command, **options)  # type: ignore[call-overload]
         if command[0] == "cp":
             (new / "manifest").write_bytes(b"x")
-        return done  # type: ignore[no-any-return]
+        return process  # type: ignore[no-any-return]
 
     monkeypatch.setattr(subprocess, "run", spoil)
     with pytest.raises(MoveRefused, match="differs"):
@@ -127,19 +127,19 @@ def test_a_copy_that_differs_is_not_used(old: pathlib.Path, tmp_path: pathlib.Pa
     assert data_move.move(moves(old, new)) and (new / "manifest").read_bytes() == b"m"
 
 
-def test_a_former_directory_with_something_in_use_is_not_offered_for_removal() -> None:
-    """Breaks when somebody is told to remove a store in which the log of writes still lies."""
+def test_a_former_directory_still_in_use_is_not_offered_for_removal() -> None:
+    """The operator must not be advised to remove a store that still contains the write-ahead log."""
     moves = [("/srv/a", "/srv/b"), ("/srv/old", "/srv/new")]
     assert data_move.unused(moves, ["/srv/b", "/srv/a/wal", "/srv/older"]) == ["/srv/old"]
 
 
-def test_a_directory_that_is_not_there_yet_is_nobody_s(tmp_path: pathlib.Path) -> None:
-    """Breaks when data can't be moved because the logs get another directory as well: seen on 2.1.0, with the node stopped."""
+def test_changing_the_owner_skips_a_directory_that_does_not_exist_yet(tmp_path: pathlib.Path) -> None:
+    """Otherwise a move fails if the logs also get a new directory. This was seen on 2.1.0, with the node stopped."""
     assert not data_move.give([str(tmp_path / "new logs"), str(tmp_path)], getpass.getuser())
 
 
-def test_a_disk_that_fails_at_last_is_told_in_a_sentence(old: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when an operator whose daemon is down reads a traceback, or when data are taken for moved that no disk has."""
+def test_a_failed_final_sync_gets_a_clear_error(old: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The daemon is down, so the operator needs a message and not a traceback. Unsynced data must not count as moved."""
     failing = tmp_path / "bin" / "sync"
     failing.parent.mkdir()
     failing.write_text("#!/bin/sh\necho 'sync: error syncing: Input/output error' >&2\nexit 1\n")

@@ -1,4 +1,4 @@
-"""A member's metadata taken from a real etcd, and put back with etcd's own program."""
+"""A member's metadata, taken from a real etcd and restored with etcdctl."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ MEMBER = RestoredMember("meta1", "http://192.0.2.11:2380", "meta1=http://192.0.2
 
 
 def run(command: list[str]) -> tuple[int, str, str]:
-    done = subprocess.run(command, env=dict(os.environ, ETCDCTL_API="3"), capture_output=True, text=True, timeout=60, check=False)
-    return done.returncode, done.stdout, done.stderr
+    process = subprocess.run(command, env=dict(os.environ, ETCDCTL_API="3"), capture_output=True, text=True, timeout=60, check=False)
+    return process.returncode, process.stdout, process.stderr
 
 
 @pytest.fixture(scope="module")
 def lost(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
-    """A folder with a member's data directory, in which nothing runs any more, and a snapshot that is older."""
+    """A directory with the data directory of a stopped member and an older snapshot."""
     folder = tmp_path_factory.mktemp("lost")
     with etcd(folder) as port:
         base = "http://127.0.0.1:%d" % port
@@ -36,7 +36,7 @@ def lost(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
         client.put("/horaedb/v1/cluster/0/shard_view", "0: %s" % NODE)
         etcd_snapshot.save(base, str(folder / "snapshots"), "20261124T100000Z.snapshot")
         client.put("/horaedb/v1/later", "x")
-        # Into the file, and not only into the log.
+        # Forces the key into the database file, and not only into the log.
         etcd_snapshot.save(base, str(folder), "unused")
     return folder
 
@@ -47,19 +47,23 @@ def data_dir(lost: pathlib.Path, tmp_path: pathlib.Path) -> pathlib.Path:
     return tmp_path
 
 
-def test_what_has_the_most_changes_comes_first(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
-    """Breaks when an old snapshot is taken although a member still knows more."""
-    found, unreadable = member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)
+def test_sources_are_sorted_by_revision_with_the_newest_first(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
+    """An old snapshot must not be chosen if a member has newer data."""
+    sources, unreadable = member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)
     assert unreadable == []
-    assert [source.kind for source in found] == ["database", "snapshot"]
-    assert found[0].revision > found[1].revision > 0
+    assert [source.kind for source in sources] == ["database", "snapshot"]
+    assert sources[0].revision > sources[1].revision > 0
     assert sorted(path.name for path in data_dir.iterdir()) == ["etcd"]
 
 
 @pytest.mark.parametrize("kind", ["database", "snapshot"])
-def test_a_member_gets_the_metadata_and_keeps_the_old_ones(lost: pathlib.Path, data_dir: pathlib.Path, kind: str) -> None:
-    """Breaks when nothing of etcd's can start from what was put back, when a key is lost, or when the old data are."""
-    source = next(one.path for one in member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)[0] if one.kind == kind)
+def test_a_restore_installs_the_metadata_and_keeps_the_old_data(lost: pathlib.Path, data_dir: pathlib.Path, kind: str) -> None:
+    """The restored member needs a database with its keys and a WAL to start from."""
+    source = next(
+        candidate.path
+        for candidate in member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)[0]
+        if candidate.kind == kind
+    )
     for time in ("first", "again"):
         member_data.stage(str(data_dir), source, [NODE], MEMBER, "etcdctl", run)
         aside = member_data.switch(str(data_dir), getpass.getuser(), time)
@@ -70,8 +74,8 @@ def test_a_member_gets_the_metadata_and_keeps_the_old_ones(lost: pathlib.Path, d
     assert not (data_dir / "restore").exists()
 
 
-def test_a_restore_that_was_killed_between_its_two_moves_finds_its_source_again(data_dir: pathlib.Path) -> None:
-    """Breaks when the only database that is left can't be named any more, because a dead run has put it aside."""
+def test_a_restore_killed_between_its_two_renames_finds_its_source_again(data_dir: pathlib.Path) -> None:
+    """The only remaining database must still be selectable after an interrupted run has moved it."""
     (data_dir / "replaced-then").mkdir()
     (data_dir / "etcd").rename(data_dir / "replaced-then" / "etcd")
     [source], _unreadable = member_data.sources(str(data_dir), "/nonexistent", "etcdctl", run)
@@ -89,10 +93,9 @@ def test_a_restore_that_was_killed_between_its_two_moves_finds_its_source_again(
         (lambda data: data, ["192.0.2.99:8831"], "another cluster"),
     ],
 )
-def test_what_is_not_whole_or_not_ours_changes_nothing(
+def test_a_damaged_or_foreign_snapshot_is_refused_and_changes_nothing(
     lost: pathlib.Path, data_dir: pathlib.Path, tmp_path_factory: pytest.TempPathFactory, spoil: object, nodes: list[str], says: str
 ) -> None:
-    """Breaks when a cluster is made out of half a file, or out of another cluster's."""
     source = tmp_path_factory.mktemp("spoiled") / "source"
     source.write_bytes(spoil((lost / "snapshots" / "20261124T100000Z.snapshot").read_bytes()))  # type: ignore[operator]
     with pytest.raises(UnfitSource, match=says):
@@ -100,8 +103,7 @@ def test_what_is_not_whole_or_not_ours_changes_nothing(
     assert sorted(path.name for path in data_dir.iterdir()) == ["etcd"]
 
 
-def test_a_new_disk_and_a_broken_database_hide_no_snapshot(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
-    """Breaks when a good snapshot can't be chosen, because the data directory is gone, or what one member has left can't be read."""
+def test_a_missing_or_broken_database_does_not_hide_a_snapshot(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
     [snapshot], unreadable = member_data.sources(str(data_dir / "not there"), str(lost / "snapshots"), "etcdctl", run)
     assert snapshot.kind == "snapshot" and unreadable == []
     (data_dir / "etcd" / "member" / "snap" / "db").write_bytes(b"x" * 8192)
@@ -109,8 +111,8 @@ def test_a_new_disk_and_a_broken_database_hide_no_snapshot(lost: pathlib.Path, d
     assert again == snapshot and len(unreadable) == 1 and "member/snap/db can't be restored from" in unreadable[0]
 
 
-def test_metadata_of_before_a_data_node_was_moved_are_refused_where_its_shards_stay(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
-    """Breaks when shards are mapped to an address at which nobody listens, and every playbook refuses to do anything about it."""
+def test_a_static_cluster_refuses_metadata_from_before_a_node_was_moved(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
+    """Its shards would be mapped to an address without a data node, and every playbook would refuse to fix that."""
     source, nodes = str(lost / "snapshots" / "20261124T100000Z.snapshot"), [NODE, "192.0.2.22:18831"]
     with pytest.raises(UnfitSource, match="192.0.2.22:18831"):
         member_data.stage(str(data_dir), source, nodes, MEMBER, "etcdctl", run, static=True)
@@ -119,22 +121,22 @@ def test_metadata_of_before_a_data_node_was_moved_are_refused_where_its_shards_s
 
 
 def test_a_member_with_a_quorum_is_not_restored(tmp_path: pathlib.Path) -> None:
-    """Breaks when a host that is cut off from a living quorum has it overwritten."""
+    """A host that is cut off from a working quorum must not cause that quorum to be overwritten."""
     with etcd(tmp_path) as port:
-        here = Etcd(Place("http://127.0.0.1:%d" % port), Client(5))
+        client = Etcd(Place("http://127.0.0.1:%d" % port), Client(5))
         with pytest.raises(UnfitSource, match="HoraeMeta on meta2 has a quorum"):
-            member_data.refuse_a_quorum(here, "meta2")
-    member_data.refuse_a_quorum(here, "meta2")
+            member_data.refuse_a_quorum(client, "meta2")
+    member_data.refuse_a_quorum(client, "meta2")
 
 
-def test_a_disk_that_is_mounted_in_the_data_is_told_before_anything_stops(data_dir: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when all members are stopped first, and none can get its new directories."""
+def test_a_mount_point_inside_the_data_directory_is_refused_during_staging(data_dir: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Otherwise all members would be stopped first, and none could get its new directories."""
     monkeypatch.setattr("os.path.ismount", lambda path: path == str(data_dir / "wal"))
     with pytest.raises(UnfitSource, match="a disk is mounted on .*/wal"):
         member_data.stage(str(data_dir), "/unread", [], MEMBER, "etcdctl", run)
 
 
-def test_without_etcdctl_it_is_said_what_to_install(data_dir: pathlib.Path) -> None:
+def test_a_missing_etcdctl_is_reported_with_the_package_to_install(data_dir: pathlib.Path) -> None:
     with pytest.raises(UnfitSource, match="etcd-client.*horaemeta_etcdctl"):
         member_data.sources(str(data_dir), "/nonexistent", "/nonexistent/etcdctl", run)
     assert sorted(path.name for path in data_dir.iterdir()) == ["etcd"]

@@ -1,4 +1,4 @@
-"""Tables that only one of HoraeMeta and a data node knows."""
+"""Tables that exist only in HoraeMeta or only on a data node."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Tables(World):
 
     def __init__(self) -> None:
         super().__init__()
-        # In milliseconds; half a minute before most processes of these tests.
+        # In milliseconds; half a minute before most processes in these tests start.
         self.made = int((time.time() - 30) * 1000)
         self.listed = {0: {10: "kept"}, 3: {11: "dropped", 12: "also_kept"}, 6: {}}
 
@@ -65,84 +65,83 @@ def agreement(world: Tables, log: pathlib.Path) -> TableAgreement:
     return TableAgreement(world.topology, "db1", str(log), 2.0)
 
 
-def test_a_table_that_keeps_its_shard_from_opening_is_forgotten_and_no_other(tables: Tables, tmp_path: pathlib.Path) -> None:
-    """Breaks when a shard that opens slowly loses tables, when an older process is believed, or one try, or when a new table of the same name goes."""
+def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: Tables, tmp_path: pathlib.Path) -> None:
+    """A slow shard must not lose tables. Errors of an older process or a single failed attempt don't count, and a new table with the same name is kept."""
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
     log.write_text(START + 9 * REFUSED % (*9 * (12, 3),) + START + now() + REFUSED % (11, 3))
     assert agreement(tables, log).look(0).missing == ()
     with log.open("a") as more:
         more.write(REFUSED % (11, 3))
-    found = agreement(tables, log).look(0)
-    assert ([table.name for table in found.missing], found.mapped, found.listed) == (["dropped"], (0, 3, 6), 3)
-    assert found.stuck and found.proved
+    report = agreement(tables, log).look(0)
+    assert ([table.name for table in report.missing], report.mapped, report.listed) == (["dropped"], (0, 3, 6), 3)
+    assert report.stuck and report.proved
     tables.listed[3] = {12: "also_kept", 13: "dropped"}
-    agreement(tables, log).forget(found)
+    agreement(tables, log).forget(report)
     assert tables.listed[3] == {12: "also_kept", 13: "dropped"}
     tables.listed[3][11] = tables.listed[3].pop(13)
-    agreement(tables, log).forget(found)
+    agreement(tables, log).forget(report)
     assert tables.listed == {0: {10: "kept"}, 3: {12: "also_kept"}, 6: {}}
-    # Killed before the node's restart, the next run has nothing to forget, and restarts it all the same.
-    again = agreement(tables, log).look(0)
-    assert (again.missing, again.stuck) == ((), True)
+    # If the run is killed before the node's restart, the next run has nothing to forget but still restarts the node.
+    next_report = agreement(tables, log).look(0)
+    assert (next_report.missing, next_report.stuck) == ((), True)
 
 
-def test_a_disk_that_is_not_mounted_proves_nothing(tables: Tables, tmp_path: pathlib.Path) -> None:
-    """Breaks when the tables of a disk that comes back are forgotten, because one was made beside it."""
+def test_a_newly_created_table_does_not_prove_the_disk_is_mounted(tables: Tables, tmp_path: pathlib.Path) -> None:
+    """The tables of an unmounted disk must not be forgotten because a new table was created in its absence."""
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[0] = tables.nodes["db1"].shards[3] = "Opening"
     started = (datetime.now() - timedelta(seconds=60)).strftime("%Y-%m-%d %H:%M:%S.000 INFO [src/server/src/server.rs:1] started\n")
     log.write_text(START + started + "".join(2 * REFUSED % (*2 * missing,) for missing in ((10, 0), (11, 3), (12, 3))))
     tables.listed[6] = {20: "made_since"}
-    found = agreement(tables, log).look(0)
-    assert len(found.missing) == 3 and not found.proved
+    report = agreement(tables, log).look(0)
+    assert len(report.missing) == 3 and not report.proved
 
 
 @pytest.mark.parametrize(("store", "consent", "forgotten"), [("Local", False, False), ("Local", True, True), ("S3", False, False), ("S3", True, True)])
-def test_what_may_be_a_disk_that_is_away_is_asked_about(
+def test_forgetting_tables_of_possibly_unavailable_storage_requires_consent(
     tables: Tables, tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str], store: str, consent: bool, forgotten: bool
 ) -> None:
-    """Breaks when repair.yml has HoraeMeta forget the tables of a disk that isn't mounted, or of a bucket that is away, and nobody has said that it may."""
+    """repair.yml must not make HoraeMeta forget the tables of an unmounted disk or an unavailable bucket without the operator's consent."""
     log = tmp_path / "horaedb.log"
-    # With a bucket an older table that was opened proves nothing.
+    # With a bucket, an older table that opened proves nothing.
     missing = ((10, 0), (11, 3), (12, 3)) if store == "Local" else ((11, 3),)
     for _table, shard in missing:
         tables.nodes["db1"].shards[shard] = "Opening"
-    log.write_text(START + now() + "".join(2 * REFUSED % (*2 * one,) for one in missing))
+    log.write_text(START + now() + "".join(2 * REFUSED % (*2 * ids,) for ids in missing))
     topology = tables.topology.to_dict()
     for node in topology["nodes"]:
         node["store"] = store
     options = {"topology": topology, "host": "db1", "state": "agreed", "log": str(log), "consent": consent}
     with patch_module_args(options), pytest.raises(SystemExit):
         lost_tables.main()
-    said = json.loads(capsys.readouterr().out)
-    assert bool(said.get("failed")) is not forgotten and ("dropped" in tables.listed[3].values()) is not forgotten
-    assert forgotten or "-e horaedb_forget_tables=db1" in said["msg"]
+    result = json.loads(capsys.readouterr().out)
+    assert bool(result.get("failed")) is not forgotten and ("dropped" in tables.listed[3].values()) is not forgotten
+    assert forgotten or "-e horaedb_forget_tables=db1" in result["msg"]
 
 
-def test_it_is_waited_for_as_long_as_that_takes(tables: Tables, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when nobody can be asked any more after the time of one request."""
+def test_the_wait_for_missing_tables_outlasts_the_request_timeout(tables: Tables, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(table_agreement, "LOOK", 0.1)
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
     threading.Timer(1.5, lambda: log.write_text(START + 2 * REFUSED % (*2 * (11, 3),))).start()
-    found = TableAgreement(tables.topology, "db1", str(log), 0.5).look(10)
-    assert [table.name for table in found.missing] == ["dropped"]
+    report = TableAgreement(tables.topology, "db1", str(log), 0.5).look(10)
+    assert [table.name for table in report.missing] == ["dropped"]
 
 
-def test_a_shard_that_is_open_has_all_of_its_tables(tables: Tables, tmp_path: pathlib.Path) -> None:
-    """Breaks when what the log said before the shard came open is believed."""
+def test_an_open_shard_has_no_missing_tables(tables: Tables, tmp_path: pathlib.Path) -> None:
+    """Log entries from before the shard opened are outdated."""
     log = tmp_path / "horaedb.log"
     log.write_text(START + 5 * REFUSED % (*5 * (11, 3),))
     assert agreement(tables, log).look(0).missing == ()
 
 
-def test_who_has_opened_shards_before_the_metadata_changed_is_known(tmp_path: pathlib.Path) -> None:
-    """Breaks when a data node goes on with tables that HoraeMeta doesn't know since its restore."""
+def test_a_node_that_opened_shards_before_the_restore_is_detected(tmp_path: pathlib.Path) -> None:
+    """A data node must not keep serving tables that HoraeMeta no longer has after its restore."""
     log = tmp_path / "horaedb.log"
     then = datetime.now() - timedelta(seconds=60)
     opened = then.strftime("%Y-%m-%d %H:%M:%S.123 INFO [src/catalog/src/table_operator.rs:103] Open shard finish, shard id:0, cost:5ms\n")
-    # One that has written more than is read was there before.
+    # If the log is longer than the part that is read, the process counts as older.
     assert opened_before(str(log), then)
     log.write_text(START + opened)
     assert opened_before(str(log), datetime.now()) and not opened_before(str(log), then - timedelta(seconds=5))
@@ -150,8 +149,8 @@ def test_who_has_opened_shards_before_the_metadata_changed_is_known(tmp_path: pa
     assert not opened_before(str(log), datetime.now())
 
 
-def test_new_tables_get_numbers_that_none_had(world: World, tmp_path: pathlib.Path) -> None:
-    """Breaks when a table that is made after a restore has the rows of another one, which the metadata don't know any more."""
+def test_table_ids_are_skipped_once_after_a_restore(world: World, tmp_path: pathlib.Path) -> None:
+    """Otherwise a new table could get the ID and the rows of a table that the restored metadata doesn't contain."""
     with etcd(tmp_path) as port:
         world.real_etcd = "http://127.0.0.1:%d" % port
         stored = Etcd(Place(world.real_etcd), Client(5))
@@ -162,8 +161,8 @@ def test_new_tables_get_numbers_that_none_had(world: World, tmp_path: pathlib.Pa
         stored.put(key, "40")
         mark.write_text("")
         assert [table_numbers.skip(world.topology, str(tmp_path), 5.0) for _again in range(2)] == [True, False]
-        # The data nodes have to know the same tables before it is at its end.
+        # The restore is unfinished until the data nodes have the same tables.
         assert table_numbers.unfinished(str(tmp_path))
         assert [table_numbers.end(str(tmp_path)) for _again in range(2)] == [True, False] and not mark.exists()
-        found = stored.get(key)
-        assert found is not None and int(found.value) == 40 + table_numbers.SKIPPED
+        counter = stored.get(key)
+        assert counter is not None and int(counter.value) == 40 + table_numbers.SKIPPED

@@ -1,4 +1,4 @@
-"""Who is killed leaves its module at work on the host, and whoever types the same again meets it."""
+"""A killed run leaves its module running on the host, and a rerun has to wait for it."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.work_lock import StillAtWork, alone
 
 
-def test_a_run_that_was_killed_is_waited_for(tmp_path: pathlib.Path) -> None:
-    """Breaks when two processes copy the same data at once, or when nobody is told which one to wait for."""
+def test_a_held_work_lock_times_out_and_reports_the_process_id(tmp_path: pathlib.Path) -> None:
+    """Two processes must not copy the same data at once, and the operator needs to know which process to wait for."""
     path = str(tmp_path / "lock")
     with alone(path), pytest.raises(StillAtWork, match="process %d " % os.getpid()), alone(path, timeout=0.3):
         pass

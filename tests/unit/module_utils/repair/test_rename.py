@@ -1,4 +1,4 @@
-"""A data node that comes back under another name: its shards go with it, and until it is there the way back is open."""
+"""Renaming a data node: its shards follow it, and the rename can be undone until the node runs under its new name."""
 
 from __future__ import annotations
 
@@ -17,44 +17,45 @@ from tests.unit.helpers.repair_world import RepairWorld
 
 @pytest.fixture
 def world() -> Iterator[RepairWorld]:
-    made = RepairWorld()
-    made.remember()
-    yield made
-    made.stop()
+    repair_world = RepairWorld()
+    repair_world.remember()
+    yield repair_world
+    repair_world.stop()
 
 
 def renamed(world: RepairWorld) -> tuple[Topology, Node]:
-    """db2 is to be called otherwise."""
-    known = world.topology
-    changed = tuple(replace(node, server_addr="192.0.2.99", former_name=node.name) if node.host == "db2" else node for node in known.nodes)
-    topology = replace(known, nodes=changed)
+    """Return a topology in which db2 has a new name, and that node."""
+    original = world.topology
+    changed = tuple(
+        replace(node, server_addr="192.0.2.99", former_name=node.name) if node.host == "db2" else node for node in original.nodes
+    )
+    topology = replace(original, nodes=changed)
     return topology, changed[1]
 
 
-def test_its_shards_wait_for_it_under_its_new_name(world: RepairWorld) -> None:
-    """Breaks when HoraeMeta goes on to map them to a node that never comes back, or when a repair doesn't know whose they are."""
+def test_a_rename_unmaps_the_shards_and_records_them_for_the_new_name(world: RepairWorld) -> None:
+    """HoraeMeta must not keep them mapped to a name that never returns, and a repair must know their owner."""
     topology, node = renamed(world)
     with pytest.raises(NotRestored, match="HoraeDB on db2 is running"):
         rename(topology, node, 1)
     assert rename(topology, node, 1, only_look=True) == (1, 4, 7) and len(world.view) == 8
     world.nodes["db2"].http.stop()
-    # The second is that of a run which died after the first.
+    # The second call is the rerun after a run that was interrupted after the first call.
     assert rename(topology, node, 1) == rename(topology, node, 1) == (1, 4, 7)
     assert sorted(shard for shard, _name in world.view) == [0, 2, 3, 5, 6]
-    moved = replace(topology, nodes=tuple(replace(one, former_name="") for one in topology.nodes))
+    moved = replace(topology, nodes=tuple(replace(data_node, former_name="") for data_node in topology.nodes))
     assert plan.plan(moved, observe(moved, 1)).lost == {1: "db2", 4: "db2", 7: "db2"}
 
 
-def test_the_way_back_is_the_former_value(world: RepairWorld) -> None:
-    """Breaks when the shards of a node that was about to be renamed belong to nobody once the inventory is as it was."""
+def test_restoring_the_former_name_undoes_a_rename(world: RepairWorld) -> None:
+    """After the inventory is reverted, the shards must still belong to the node."""
     topology, node = renamed(world)
     world.nodes["db2"].http.stop()
     rename(topology, node, 1)
     assert plan.plan(world.topology, observe(world.topology, 1)).lost == {1: "db2", 4: "db2", 7: "db2"}
 
 
-def test_a_node_whose_shards_nobody_has_recorded_keeps_its_name(world: RepairWorld) -> None:
-    """Breaks when the refusal has no reason in it."""
+def test_a_rename_without_an_assignment_record_is_refused_with_the_reason(world: RepairWorld) -> None:
     topology, node = renamed(world)
     world.nodes["db2"].http.stop()
     world.kv.clear()

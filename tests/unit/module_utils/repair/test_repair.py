@@ -1,4 +1,4 @@
-"""What is forgotten goes back where its data is, or nothing happens; and a static cluster is never left saying dynamic."""
+"""A forgotten shard returns to the node that has its data, or nothing changes. A static cluster is never left with the topology type dynamic."""
 
 from __future__ import annotations
 
@@ -35,28 +35,28 @@ OF_DB1 = {0: "db1", 3: "db1", 6: "db1"}
 
 @pytest.fixture
 def worlds() -> Iterator[Callable[..., RepairWorld]]:
-    made: list[RepairWorld] = []
+    created: list[RepairWorld] = []
 
     def make(**options: Any) -> RepairWorld:
-        made.append(RepairWorld(**options))
-        return made[-1]
+        created.append(RepairWorld(**options))
+        return created[-1]
 
     yield make
-    for world in made:
+    for world in created:
         world.stop()
 
 
 @pytest.fixture
 def world(worlds: Callable[..., RepairWorld]) -> RepairWorld:
-    """Three and three, static, with a record."""
-    made = worlds()
-    made.remember()
-    return made
+    """A static cluster with three members, three data nodes and an assignment record."""
+    repair_world = worlds()
+    repair_world.remember()
+    return repair_world
 
 
 @pytest.fixture(autouse=True)
 def hurry(monkeypatch: pytest.MonkeyPatch) -> None:
-    """This world does at once what takes the real one seconds."""
+    """Shorten the waits: the fake cluster reacts at once, while a real cluster takes seconds."""
     monkeypatch.setattr(repair_execute, "INTERVAL", 0.02)
     monkeypatch.setattr(repair_execute, "LOADING", 1.0)
     monkeypatch.setattr(reopening, "RETRY", 0.05)
@@ -73,34 +73,33 @@ def restore(world: RepairWorld, timeout: float = 5.0, **options: Any) -> repair_
     return Repair(world.topology, timeout=timeout, request_timeout=1.0, **options).restore()
 
 
-# What is planned.
+# Planning.
 
 
-def test_a_whole_cluster_needs_nothing(world: RepairWorld) -> None:
-    """Breaks when a plan is made where nothing is lost: site.yml asks at every run."""
-    found = plan(world)
-    assert not found.pending and found.refusals == () and len(found.lines(world.topology)) == 1
+def test_a_healthy_cluster_needs_no_repair(world: RepairWorld) -> None:
+    """site.yml requests a plan in every run."""
+    planned = plan(world)
+    assert not planned.pending and planned.refusals == () and len(planned.lines(world.topology)) == 1
 
 
-def test_what_a_returned_node_has_lost_goes_back_to_it(world: RepairWorld) -> None:
-    """Breaks when the record isn't what says where a shard belongs."""
+def test_forgotten_shards_are_planned_for_their_recorded_node(world: RepairWorld) -> None:
     world.forget("db1")
-    found = plan(world)
-    assert (found.lost, found.restart, found.refusals) == (OF_DB1, (), ())
-    assert found.kept == {"db1": (), "db2": (1, 4, 7), "db3": (2, 5)}
-    assert "shards 0, 3, 6 are forgotten" in found.lines(world.topology)[0]
+    planned = plan(world)
+    assert (planned.lost, planned.restart, planned.refusals) == (OF_DB1, (), ())
+    assert planned.kept == {"db1": (), "db2": (1, 4, 7), "db3": (2, 5)}
+    assert "shards 0, 3, 6 are forgotten" in planned.lines(world.topology)[0]
 
 
-def test_a_node_that_still_holds_what_is_lost_is_restarted_first(world: RepairWorld) -> None:
-    """Breaks when the view is believed to follow a node whose report doesn't change."""
+def test_a_node_that_still_serves_forgotten_shards_is_restarted_first(world: RepairWorld) -> None:
+    """The shard map doesn't follow a node whose report doesn't change."""
     world.forget("db1", "db3", serving=True)
-    found = plan(world)
-    assert found.restart == ("db1", "db3")
-    assert found.lost == {0: "db1", 2: "db3", 3: "db1", 5: "db3", 6: "db1"}
+    planned = plan(world)
+    assert planned.restart == ("db1", "db3")
+    assert planned.lost == {0: "db1", 2: "db3", 3: "db1", 5: "db3", 6: "db1"}
 
 
-def test_the_diagnosis_is_not_believed(world: RepairWorld) -> None:
-    """Breaks when /debug/diagnose is asked, which is empty here while all is lost."""
+def test_lost_shards_are_found_although_the_diagnosis_is_empty(world: RepairWorld) -> None:
+    """/debug/diagnose reports nothing here, although all shards are lost."""
     world.forget("db1", "db2", "db3", serving=True)
     assert len(plan(world).lost) == 8
 
@@ -162,8 +161,8 @@ REFUSED: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
 
 
 @pytest.mark.parametrize("name", REFUSED)
-def test_a_doubt_is_a_refusal_and_changes_nothing(world: RepairWorld, name: str) -> None:
-    """Breaks when one of the refusals is missing, or comes after the topology type was changed."""
+def test_an_unsafe_repair_is_refused_and_changes_nothing(world: RepairWorld, name: str) -> None:
+    """Every refusal must come before the topology type is changed."""
     arrange, words = REFUSED[name]
     world.forget("db1")
     arrange(world)
@@ -175,38 +174,36 @@ def test_a_doubt_is_a_refusal_and_changes_nothing(world: RepairWorld, name: str)
     assert world.topology_types == [] and world.transfers == []
 
 
-def test_a_cluster_that_lacks_nothing_is_not_refused_for_a_member_that_is_down(world: RepairWorld) -> None:
-    """Breaks when a repair that has nothing to do fails for other reasons: the gate behind it tells those."""
+def test_a_stopped_member_causes_no_refusal_if_no_shard_is_lost(world: RepairWorld) -> None:
+    """A repair with nothing to do must not fail for other problems. The health check after it reports them."""
     world.members["meta3"].stop()
     assert plan(world).refusals == ()
 
 
-# What the operator says.
+# The operator's assignment.
 
 
-def test_the_operator_s_assignment_stands_in_for_a_record(world: RepairWorld) -> None:
-    """Breaks when the record has to exist."""
+def test_an_assignment_file_replaces_a_missing_record(world: RepairWorld) -> None:
     world.kv.clear()
     world.forget("db1")
-    given = repair_plan.given(world.topology, {"0": "db1", "3": "192.0.2.21:%d" % world.nodes["db1"].grpc_port, "6": "db1"})
-    assert plan(world, given).lost == OF_DB1 and plan(world, given).refusals == ()
+    shards = repair_plan.given(world.topology, {"0": "db1", "3": "192.0.2.21:%d" % world.nodes["db1"].grpc_port, "6": "db1"})
+    assert plan(world, shards).lost == OF_DB1 and plan(world, shards).refusals == ()
 
 
-def test_the_operator_s_assignment_is_the_record_s_own_json_too(world: RepairWorld) -> None:
-    """Breaks when the record, saved from etcd or out of a snapshot, can't be given back as it is."""
+def test_the_json_of_the_record_is_accepted_as_an_assignment_file(world: RepairWorld) -> None:
+    """A record that was saved from etcd or from a snapshot must be usable unchanged."""
     assert repair_plan.given(world.topology, json.loads(world.kv[KEY][0])) == world.home
 
 
-def test_the_operator_s_assignment_goes_before_the_record(world: RepairWorld) -> None:
-    """Breaks when a wrong record can't be corrected."""
+def test_an_assignment_file_overrides_the_record(world: RepairWorld) -> None:
+    """Otherwise a wrong record couldn't be corrected."""
     world.remember(shards={**world.home, 0: world.nodes["db2"].name})
     world.forget("db1")
     assert plan(world).lost[0] == "db2"
     assert plan(world, {0: world.nodes["db1"].name}).lost == OF_DB1
 
 
-def test_what_a_node_serves_is_not_taken_from_it_by_a_slip_in_a_file(world: RepairWorld) -> None:
-    """Breaks when an assignment file is believed against the node that has the shard Ready."""
+def test_an_assignment_file_cannot_take_a_ready_shard_from_its_node(world: RepairWorld) -> None:
     world.forget("db1", serving=True)
     assert "data node db1" in plan(world, {0: world.nodes["db2"].name}).refusals[0]
 
@@ -220,19 +217,19 @@ def test_what_a_node_serves_is_not_taken_from_it_by_a_slip_in_a_file(world: Repa
         ({"version": 1, "shards": 3}, "has no shards"),
     ],
 )
-def test_an_assignment_that_makes_no_sense_is_refused(world: RepairWorld, raw: dict[str, Any], words: str) -> None:
-    """Breaks when a slip in the file reaches HoraeMeta, which says success to anything."""
+def test_an_invalid_assignment_file_is_refused(world: RepairWorld, raw: dict[str, Any], words: str) -> None:
+    """HoraeMeta reports success for any request, so a mistake in the file must not reach it."""
     with pytest.raises(ValueError, match="the assignment") as refused:
         repair_plan.given(world.topology, raw)
     assert words in str(refused.value)
 
 
-# What is done.
+# Execution.
 
 
 @pytest.mark.parametrize("hosts", [("db1",), ("db2", "db3"), ("db1", "db2", "db3")])
-def test_lost_shards_are_put_back(world: RepairWorld, hosts: tuple[str, ...]) -> None:
-    """Breaks when the topology type isn't changed, isn't put back, or a shard goes elsewhere."""
+def test_lost_shards_are_restored_to_their_nodes(world: RepairWorld, hosts: tuple[str, ...]) -> None:
+    """The topology type is dynamic during the repair and static again afterwards."""
     lost = world.forget(*hosts)
     restored = restore(world)
     assert world.whole and sorted(restored.shards) == sorted(lost) and restored.notes == ()
@@ -241,14 +238,13 @@ def test_lost_shards_are_put_back(world: RepairWorld, hosts: tuple[str, ...]) ->
     assert world.moves == []
 
 
-def test_nothing_is_done_where_nothing_is_lost(world: RepairWorld) -> None:
-    """Breaks when the topology type is touched without need."""
+def test_nothing_is_changed_if_no_shard_is_lost(world: RepairWorld) -> None:
     assert restore(world).shards == {}
     assert (world.topology_types, world.transfers) == ([], [])
 
 
-def test_restarts_come_first(world: RepairWorld) -> None:
-    """Breaks when a shard that its node never let go is asked for: the view would never follow."""
+def test_a_repair_is_refused_until_the_required_nodes_are_restarted(world: RepairWorld) -> None:
+    """The shard map would never follow a request for a shard that its node hasn't released."""
     world.forget("db1", "db2", "db3", serving=True)
     with pytest.raises(NotRestored, match="HoraeDB on db1, db2, db3 must be restarted"):
         restore(world)
@@ -260,22 +256,21 @@ def test_restarts_come_first(world: RepairWorld) -> None:
 
 
 @pytest.mark.parametrize("lies", [1, 5, 17])
-def test_success_that_means_nothing_is_tried_again(world: RepairWorld, lies: int) -> None:
-    """Breaks when transferLeader's answer is believed."""
+def test_a_transfer_that_reports_success_without_effect_is_retried(world: RepairWorld, lies: int) -> None:
     world.forget("db1", "db2")
     world.lies = lies
     restore(world)
     assert world.whole
 
 
-def test_a_shard_that_opens_slowly_is_waited_for_and_not_asked_for_again(world: RepairWorld) -> None:
-    """Breaks when a long log is taken for a lost request, or for a shard that is back."""
+def test_a_slowly_opening_shard_is_awaited_without_a_second_transfer(world: RepairWorld) -> None:
+    """A shard with a long log opens slowly. That is neither a lost request nor a restored shard."""
     world.forget("db1")
     world.opens_as, world.opening_is_reported = "Opening", False
-    looks = itertools.count()
+    polls = itertools.count()
 
     def later(_call: object) -> None:
-        if world.transfers and next(looks) > 40:
+        if world.transfers and next(polls) > 40:
             world.nodes["db1"].shards.update(dict.fromkeys(world.nodes["db1"].shards, "Ready"))
 
     world.before_answer = later
@@ -283,8 +278,7 @@ def test_a_shard_that_opens_slowly_is_waited_for_and_not_asked_for_again(world: 
     assert len(world.transfers) == 3
 
 
-def test_it_gives_up_and_leaves_the_cluster_static(world: RepairWorld) -> None:
-    """Breaks when a failure leaves the cluster saying dynamic."""
+def test_a_repair_that_times_out_leaves_the_cluster_static(world: RepairWorld) -> None:
     world.forget("db1")
     world.lies = 1000
     with pytest.raises(NotRestored, match=r"after \d+ s: shard 0 .* db1"):
@@ -292,8 +286,8 @@ def test_it_gives_up_and_leaves_the_cluster_static(world: RepairWorld) -> None:
     assert (world.entry["TopologyType"], world.scheduler) == ("static", "static")
 
 
-def test_it_gives_up_early_when_nothing_gets_better(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a window stays open for the whole time-out although nothing happens in it."""
+def test_a_repair_without_progress_fails_early(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The dynamic window must not stay open for the whole timeout if nothing happens in it."""
     monkeypatch.setattr(reopening, "SLACK", -29.7)  # of the lock's 30 s
     world.forget("db1")
     world.lies = 1000
@@ -302,8 +296,8 @@ def test_it_gives_up_early_when_nothing_gets_better(world: RepairWorld, monkeypa
     assert world.entry["TopologyType"] == "static"
 
 
-def test_a_node_that_comes_back_inside_the_window_gets_its_shards_again(world: RepairWorld) -> None:
-    """Breaks when only what was lost at first is looked after: a first heartbeat, in the window, takes what was mapped."""
+def test_a_node_that_restarts_during_the_window_gets_its_shards_back(world: RepairWorld) -> None:
+    """A node's first heartbeat during the window unmaps its shards, so the repair must watch more than the initially lost shards."""
     world.forget("db1")
     world.hooks[TRANSFER] = lambda: world.restart("db2")
     restore(world)
@@ -312,8 +306,8 @@ def test_a_node_that_comes_back_inside_the_window_gets_its_shards_again(world: R
 
 @pytest.mark.parametrize("told", [True, False])
 @pytest.mark.parametrize("leader", ["meta2", "meta1"])
-def test_a_leader_that_changes_in_the_window_is_deposed(world: RepairWorld, leader: str, told: bool) -> None:
-    """Breaks when the leader, or the same one after another election, isn't watched: it would run the dynamic scheduler for ever."""
+def test_a_leader_elected_during_the_window_is_deposed(world: RepairWorld, leader: str, told: bool) -> None:
+    """It would run the dynamic scheduler permanently, even if the same member was re-elected."""
     world.forget("db1")
     world.lies = 1000
     world.scheduler_is_told = told
@@ -328,8 +322,8 @@ def test_a_leader_that_changes_in_the_window_is_deposed(world: RepairWorld, lead
     assert world.whole
 
 
-def test_a_leader_that_changed_at_the_very_end_is_deposed_too(world: RepairWorld) -> None:
-    """Breaks when the leader is only watched while shards are missing."""
+def test_a_leader_elected_as_the_last_shard_opens_is_also_deposed(world: RepairWorld) -> None:
+    """The leader must be watched even after all shards are back."""
     world.forget("db1")
 
     def elected() -> None:
@@ -344,8 +338,8 @@ def test_a_leader_that_changed_at_the_very_end_is_deposed_too(world: RepairWorld
     assert world.scheduler == "static" and plan(world).refusals == ()
 
 
-def test_a_deposed_leader_that_nobody_can_follow_is_told_to_the_operator(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a dynamic scheduler goes on without a word."""
+def test_a_dynamic_leader_without_a_successor_is_reported_to_the_operator(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The dynamic scheduler must not keep running unnoticed."""
     monkeypatch.setattr(repair_execute.transfer, "TIMEOUT", 0.5)
     world.forget("db1")
 
@@ -359,8 +353,8 @@ def test_a_deposed_leader_that_nobody_can_follow_is_told_to_the_operator(world: 
     assert world.entry["TopologyType"] == "static"
 
 
-def test_a_single_member_that_restarted_in_the_window_has_to_be_restarted(worlds: Callable[..., RepairWorld]) -> None:
-    """Breaks when a cluster with one member isn't told what only a human can do there."""
+def test_a_single_member_restarted_during_the_window_needs_another_restart(worlds: Callable[..., RepairWorld]) -> None:
+    """Only the operator can restart it, so the error includes the command."""
     world = worlds(members=1)
     world.remember()
     world.forget("db1")
@@ -371,16 +365,15 @@ def test_a_single_member_that_restarted_in_the_window_has_to_be_restarted(worlds
 
 
 @pytest.mark.parametrize("how", ["refused", "ignored"])
-def test_the_topology_type_is_put_back_until_it_is_seen_back(world: RepairWorld, how: str) -> None:
-    """Breaks when one failed or idle request leaves the cluster dynamic."""
+def test_resetting_the_topology_type_is_retried_until_it_takes_effect(world: RepairWorld, how: str) -> None:
+    """One failed or ignored request must not leave the cluster dynamic."""
     world.forget("db1")
     setattr(world, how, 3)
     restore(world)
     assert world.whole
 
 
-def test_a_topology_type_that_can_not_be_put_back_is_shouted(world: RepairWorld) -> None:
-    """Breaks when the operator doesn't learn that the cluster still says dynamic."""
+def test_a_failure_to_reset_the_topology_type_is_reported(world: RepairWorld) -> None:
     world.forget("db1")
     world.refused = 10000
     with pytest.raises(NotRestored, match="dynamic.*horaedb.cluster.repair"):
@@ -392,14 +385,14 @@ def test_a_topology_type_that_can_not_be_put_back_is_shouted(world: RepairWorld)
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
 @pytest.mark.parametrize("path", [UPDATE, TRANSFER])
-def test_a_signal_ends_the_window_and_not_the_putting_back(world: RepairWorld, path: str, number: signal.Signals) -> None:
-    """Breaks when a stopped playbook leaves the cluster dynamic."""
+def test_a_signal_ends_the_window_but_the_topology_type_is_reset(world: RepairWorld, path: str, number: signal.Signals) -> None:
+    """A stopped playbook must not leave the cluster dynamic."""
     world.forget("db1")
     world.lies = 1000
     before = signal.getsignal(number)
 
     def twice() -> None:
-        # The second one hits the putting back, while that has no effect yet.
+        # The second signal arrives during the reset, before the reset has taken effect.
         world.refused = 2
         world.hooks[UPDATE] = lambda: os.kill(os.getpid(), number)
         os.kill(os.getpid(), number)
@@ -412,14 +405,14 @@ def test_a_signal_ends_the_window_and_not_the_putting_back(world: RepairWorld, p
 
 
 class Killed(BaseException):
-    """Nothing of the process runs after it."""
+    """Simulates a kill: no code of the process runs afterwards."""
 
 
 @pytest.mark.parametrize("happened", ["nothing", "another leader", "another leader in the window", "opened after the last look"])
 def test_a_repair_killed_anywhere_is_completed_by_the_next_one(
     world: RepairWorld, monkeypatch: pytest.MonkeyPatch, happened: str
 ) -> None:
-    """Breaks when a cut off repair isn't recognised, its topology type stays, or a dynamic scheduler is left running."""
+    """The next repair must detect the interruption, reset the topology type and stop the dynamic scheduler."""
     call = http.Client.call
     for killed_at in itertools.count(1):
         world.heal()
@@ -428,7 +421,7 @@ def test_a_repair_killed_anywhere_is_completed_by_the_next_one(
         dead = False
 
         def dying(self: Any, method: str, url: str, *args: Any) -> Any:
-            """Before and after each request that changes something; dead is dead, so `finally` has no effect either."""
+            """Die before or after a request that changes something. All later requests fail too, so `finally` has no effect."""
             nonlocal dead
             changing = url.endswith((UPDATE, TRANSFER, "/moveLeader")) and method != "GET"
             dead = dead or (changing and next(changes) >= killed_at)  # noqa: B023
@@ -451,47 +444,47 @@ def test_a_repair_killed_anywhere_is_completed_by_the_next_one(
             world.elect("meta3")
         if happened == "opened after the last look":
             world.nodes["db1"].shards.update(dict.fromkeys(OF_DB1, "Ready"))
-        again = Repair(world.topology, timeout=5.0, request_timeout=1.0)
-        again.end_cut_off()
-        for host in again.plan()[1].restart:
+        next_repair = Repair(world.topology, timeout=5.0, request_timeout=1.0)
+        next_repair.end_cut_off()
+        for host in next_repair.plan()[1].restart:
             world.restart(host)
-        again.restore()
+        next_repair.restore()
         assert world.whole, "killed at %d" % killed_at
-    # Told dynamic, three transfers, told static: twice each.
+    # Set dynamic, three transfers, set static: two kill points each.
     assert killed_at > 10
 
 
-def test_a_cut_off_repair_is_shown_and_ended_before_anything_else(world: RepairWorld) -> None:
-    """Breaks when the topology type stays because something else forbids the repair."""
+def test_an_interrupted_repair_is_reported_and_ended_before_any_refusal(world: RepairWorld) -> None:
+    """The topology type must be reset even if another problem prevents the repair."""
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
     muted(world, "db1")
-    found = plan(world)
-    assert found.dynamic_left and "interrupted" in found.lines(world.topology)[0]
+    planned = plan(world)
+    assert planned.dynamic_left and "interrupted" in planned.lines(world.topology)[0]
     with pytest.raises(NotRestored, match="HoraeDB on db1 first"):
         restore(world)
     assert (world.entry["TopologyType"], world.scheduler) == ("static", "static")
 
 
-def test_a_scheduler_that_a_cut_off_repair_has_left_is_ended(world: RepairWorld) -> None:
-    """Breaks when a cluster that says static again is believed, while its leader goes on to schedule it as a dynamic one."""
+def test_a_dynamic_scheduler_left_by_an_interrupted_repair_is_stopped(world: RepairWorld) -> None:
+    """The topology type can be static again while the leader still runs the dynamic scheduler."""
     world.scheduler = "dynamic"
-    again = Repair(world.topology, request_timeout=1.0)
-    assert again.plan()[1].dynamic_left and again.end_cut_off()
+    next_repair = Repair(world.topology, request_timeout=1.0)
+    assert next_repair.plan()[1].dynamic_left and next_repair.end_cut_off()
     assert world.whole and world.moves == [("meta1", "meta2")]
-    assert not again.plan()[1].pending
+    assert not next_repair.plan()[1].pending
 
 
-def test_a_scheduler_that_is_seen_late_is_no_success(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a repair ends well because HoraeMeta couldn't be asked for a moment, and shards go on to move away from their data."""
+def test_a_dynamic_scheduler_that_is_detected_late_fails_the_repair(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+    """If HoraeMeta was briefly unreachable, the repair must not succeed while shards keep moving away from their data."""
     world.scheduler = "dynamic"
     monkeypatch.setattr(Repair, "end_cut_off", lambda _repair: False)
     with pytest.raises(NotRestored, match="left the topology type dynamic"):
         restore(world)
 
 
-def test_whoever_leads_after_a_cut_off_repair_is_deposed_unseen(world: RepairWorld) -> None:
-    """Breaks when a leader counts as harmless because it doesn't say which scheduler it runs."""
+def test_a_leader_with_an_unknown_scheduler_is_deposed_after_an_interrupted_repair(world: RepairWorld) -> None:
+    """A leader that doesn't report its scheduler may be running the dynamic scheduler."""
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
     world.elect("meta2")
@@ -500,8 +493,8 @@ def test_whoever_leads_after_a_cut_off_repair_is_deposed_unseen(world: RepairWor
     assert world.whole
 
 
-def test_a_cut_off_repair_without_a_record_is_ended_with_the_file_that_it_had(world: RepairWorld) -> None:
-    """Breaks when only a record can tell that the cluster was static."""
+def test_an_interrupted_repair_without_a_record_completes_with_the_assignment_file(world: RepairWorld) -> None:
+    """The file, like a record, shows that the cluster was static."""
     world.kv.clear()
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
@@ -517,8 +510,8 @@ def test_a_cut_off_repair_without_a_record_is_ended_with_the_file_that_it_had(wo
         ("db2", 25, "locked by 192.0.2.22"),
     ],
 )
-def test_a_lock_that_can_not_be_taken_yet_is_left_alone(world: RepairWorld, holder: str, left: int, words: str) -> None:
-    """Breaks when a node is made to take back its former process's lock near the end, which makes it panic."""
+def test_a_shard_is_skipped_while_its_lock_cannot_be_taken(world: RepairWorld, holder: str, left: int, words: str) -> None:
+    """A node panics if it takes back the lock of its former process shortly before the lock expires."""
     world.forget("db1")
     world.hold_lock(0, holder, left)
     with pytest.raises(NotRestored, match=words):
@@ -529,19 +522,19 @@ def test_a_lock_that_can_not_be_taken_yet_is_left_alone(world: RepairWorld, hold
     assert world.whole
 
 
-def test_a_leader_that_lists_its_clusters_late_is_asked_again(world: RepairWorld) -> None:
-    """Breaks when a plan is made by what a leader says before it has loaded its clusters, as after the reboot of an only member's host."""
+def test_planning_waits_until_the_leader_has_loaded_its_clusters(world: RepairWorld) -> None:
+    """A leader lists no clusters until it has loaded them, for example after the reboot of the only member's host."""
     clusters = list(world.clusters)
     world.clusters.clear()
-    later = threading.Timer(0.5, lambda: world.clusters.extend(clusters))
-    later.start()
-    _seen, found = Repair(world.topology, request_timeout=1.0).plan()
-    later.join()
-    assert found.refusals == () and not found.pending and "db1" in (found.kept or {})
+    timer = threading.Timer(0.5, lambda: world.clusters.extend(clusters))
+    timer.start()
+    _observation, planned = Repair(world.topology, request_timeout=1.0).plan()
+    timer.join()
+    assert planned.refusals == () and not planned.pending and "db1" in (planned.kept or {})
 
 
 def test_a_lock_with_time_left_is_taken_back(world: RepairWorld) -> None:
-    """Breaks when every repair waits for the locks to run out."""
+    """Otherwise every repair would wait for the locks to expire."""
     world.forget("db1")
     world.hold_lock(0, "db1", 25)
     restore(world)
@@ -551,27 +544,26 @@ def test_a_lock_with_time_left_is_taken_back(world: RepairWorld) -> None:
 # Dynamic topology.
 
 
-def test_a_lost_map_is_mended_by_a_leadership_move(worlds: Callable[..., RepairWorld]) -> None:
-    """Breaks when a dynamic cluster is repaired like a static one."""
+def test_a_lost_dynamic_shard_map_is_repaired_by_a_leadership_move(worlds: Callable[..., RepairWorld]) -> None:
     world = worlds(topology_type="dynamic")
     world.view = []
-    found = plan(world)
-    assert len(found.lost) == 8 and found.restart == () and found.refusals == ()
-    assert "the leadership is moved" in found.lines(world.topology)[0]
+    planned = plan(world)
+    assert len(planned.lost) == 8 and planned.restart == () and planned.refusals == ()
+    assert "the leadership is moved" in planned.lines(world.topology)[0]
     restored = restore(world)
     assert "meta1 handed its leadership to meta2" in restored.notes[0]
     assert dict(world.view) == world.home and world.topology_types == [] and world.transfers == []
 
 
-def test_what_no_node_has_is_left_to_the_dynamic_scheduler(worlds: Callable[..., RepairWorld]) -> None:
-    """Breaks when a failover that is going on is disturbed."""
+def test_shards_without_a_node_are_left_to_the_dynamic_scheduler(worlds: Callable[..., RepairWorld]) -> None:
+    """A repair must not disturb a running failover."""
     world = worlds(topology_type="dynamic")
     world.forget("db1")
     assert not plan(world).pending
 
 
-def test_a_lost_map_that_nobody_can_mend_is_refused(worlds: Callable[..., RepairWorld]) -> None:
-    """Breaks when the operator isn't told what else has the same effect."""
+def test_a_lost_shard_map_is_refused_if_no_member_can_take_over(worlds: Callable[..., RepairWorld]) -> None:
+    """With a single member, the refusal names the restart that has the same effect."""
     alone = worlds(topology_type="dynamic", members=1)
     alone.view = []
     assert "systemctl restart horaemeta" in plan(alone).refusals[0]
@@ -582,7 +574,7 @@ def test_a_lost_map_that_nobody_can_mend_is_refused(worlds: Callable[..., Repair
 
 
 def test_a_static_cluster_under_a_dynamic_inventory_is_refused(worlds: Callable[..., RepairWorld]) -> None:
-    """Breaks when the inventory's word counts for more than the cluster's."""
+    """The cluster's actual topology type takes precedence over the inventory's."""
     world = worlds(topology_type="dynamic")
     world.view = []
     world.entry["TopologyType"] = "static"
@@ -592,26 +584,26 @@ def test_a_static_cluster_under_a_dynamic_inventory_is_refused(worlds: Callable[
 # The plays.
 
 
-def test_a_repair_is_planned_on_one_host_where_it_is_wanted() -> None:
-    """Breaks when a run without forgotten shards pays for a repair, when horaedb_repair: false is ignored, or when repair.yml heeds it."""
+def test_a_repair_is_planned_on_one_host_and_only_if_needed() -> None:
+    """A run without forgotten shards skips the repair. horaedb_repair: false disables it, except in repair.yml."""
     repair_hosts = FilterModule().filters()["repair_hosts"]
     hosts = ["meta1", "meta2", "db1", "db2"]
     lost = {host: {"preflight_result": {"topology": {"x": 1}, "lost": [0]}} for host in hosts[1:]}
     whole = {host: {"preflight_result": {"topology": {"x": 1}, "lost": []}} for host in hosts[1:]}
     forbidden = {host: {**values, "horaedb_repair": "false"} for host, values in lost.items()}
     assert [repair_hosts(hosts, vars_) for vars_ in ({}, whole, lost, forbidden)] == [[], [], ["meta2"], []]
-    # Of a cluster that is down nobody knows yet.
+    # If the cluster is down, it isn't known yet whether shards are lost.
     down = {"meta2": {"preflight_result": {"lost": [], "lives": False, "topology": {"topology_type": "static"}}}, "db1": {"preflight_result": {"lost": []}}}
     fresh, held = ({**down, "db1": {**down["db1"], "preflight_host": {"state": {"node_holds": holds}}}} for holds in (False, True))
     assert [repair_hosts(["meta2", "db1"], vars_) for vars_ in (fresh, held)] == [[], ["meta2"]]
     assert repair_hosts(hosts, whole, True) == repair_hosts(hosts, forbidden, "true") == ["meta2"]
 
 
-# What lies on the disks.
+# Evidence on the disks.
 
 
-def test_the_simulator_s_files_tell_their_shards(tmp_path: pathlib.Path) -> None:
-    """Breaks when an empty directory, an empty file or a name that is no number counts."""
+def test_shards_are_detected_from_the_files_of_the_simulator(tmp_path: pathlib.Path) -> None:
+    """Empty directories, empty files and names that aren't shard numbers don't count."""
     for path in ("wal/0/1.log", "manifest/3/2.json", "wal/4/empty", "wal/x1/9.log", "wal/007/9.log"):
         (tmp_path / path).parent.mkdir(parents=True)
         (tmp_path / path).write_text("" if path.endswith("empty") else "x")
@@ -620,8 +612,8 @@ def test_the_simulator_s_files_tell_their_shards(tmp_path: pathlib.Path) -> None
     assert disk_shards.on_disk(str(tmp_path)) == {0: [str(tmp_path / "wal/0")], 3: [str(tmp_path / "manifest/3")]}
 
 
-def test_segments_of_the_real_one_count_with_a_record_in_them(tmp_path: pathlib.Path) -> None:
-    """Breaks when the full-length, empty segment of a shard that was only opened counts."""
+def test_empty_first_wal_segments_of_the_real_daemon_do_not_count(tmp_path: pathlib.Path) -> None:
+    """A shard that was only opened has a full-length segment without records."""
     header, record = b"\0HoraeDBWAL", b"\0\x12\x34\x56\x78" + b"\0" * 12 + b"\x01"
     for shard, name, content in ((0, "seg_0", header + record), (1, "seg_0", header), (2, "seg_1", header)):
         (tmp_path / "wal" / str(shard)).mkdir(parents=True)
@@ -655,24 +647,23 @@ PROPOSED: dict[str, tuple[Callable[[RepairWorld], object], dict[str, list[int]],
 
 
 @pytest.mark.parametrize("name", PROPOSED)
-def test_a_proposal_says_how_sure_it_is(world: RepairWorld, name: str) -> None:
-    """Breaks when something that speaks against a proposal is overlooked."""
+def test_a_proposal_reports_its_certainty_and_its_reasons(world: RepairWorld, name: str) -> None:
     arrange, disks, sure, words = PROPOSED[name]
     world.forget("db1")
     arrange(world)
     topology = world.topology
-    seen = observe(topology, 1.0)
-    assert set(disk_shards.tables(topology, seen, (3, 6), 1.0)) == {3, 6}, "and not shard 0, for which HoraeMeta answers always"
-    known = disk_shards.tables(topology, seen, (0, 3, 6), 1.0)
-    proposal = disk_shards.propose(topology, seen, (0, 3, 6), disks, known)
+    observation = observe(topology, 1.0)
+    assert set(disk_shards.tables(topology, observation, (3, 6), 1.0)) == {3, 6}, "and not shard 0, for which HoraeMeta answers always"
+    table_counts = disk_shards.tables(topology, observation, (0, 3, 6), 1.0)
+    proposal = disk_shards.propose(topology, observation, (0, 3, 6), disks, table_counts)
     assert proposal.sure == sure
     assert [word for word in words if not any(word in why for why in proposal.why)] == []
     if sure:
         assert {shard: host for shard, host in proposal.shards.items() if shard != 3} == {0: "db1", 6: "db1"}
 
 
-def test_without_knowing_its_tables_a_shard_without_files_is_a_doubt(world: RepairWorld) -> None:
-    """Breaks when a shard goes anywhere because nobody could say whether it has data."""
+def test_a_shard_without_files_or_table_count_makes_the_proposal_unsure(world: RepairWorld) -> None:
+    """A shard must not go to an arbitrary node if it is unknown whether it has data."""
     world.forget("db1")
     proposal = disk_shards.propose(world.topology, observe(world.topology, 1.0), (0, 3, 6), {**DISKS, "db1": [0, 6]})
     assert not proposal.sure and 3 not in proposal.shards
@@ -694,8 +685,8 @@ def run(capsys: pytest.CaptureFixture[str], world: RepairWorld) -> Callable[...,
     return execute
 
 
-def test_info_tells_and_changes_nothing(world: RepairWorld, run: Callable[..., dict[str, Any]]) -> None:
-    """Breaks when looking changes anything, or fails because a repair would be refused."""
+def test_the_default_state_reports_the_plan_and_changes_nothing(world: RepairWorld, run: Callable[..., dict[str, Any]]) -> None:
+    """It succeeds even if a repair would be refused."""
     world.forget("db1", serving=True)
     world.members["meta3"].stop()
     result = run()
@@ -707,8 +698,8 @@ def test_info_tells_and_changes_nothing(world: RepairWorld, run: Callable[..., d
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_restored_restores_once_and_shows_it(world: RepairWorld, run: Callable[..., dict[str, Any]], check: bool) -> None:
-    """Breaks when check mode changes something, or says something else than a real run."""
+def test_state_restored_repairs_once_and_shows_a_diff(world: RepairWorld, run: Callable[..., dict[str, Any]], check: bool) -> None:
+    """Check mode must change nothing and report the same result as a real run."""
     world.forget("db1")
     before = list(world.view)
     result = run(check, state="restored")
@@ -723,8 +714,8 @@ def test_restored_restores_once_and_shows_it(world: RepairWorld, run: Callable[.
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_static_ends_a_cut_off_repair_and_nothing_more(world: RepairWorld, run: Callable[..., dict[str, Any]], check: bool) -> None:
-    """Breaks when the topology type can't be put back without a repair."""
+def test_state_static_only_resets_the_topology_type(world: RepairWorld, run: Callable[..., dict[str, Any]], check: bool) -> None:
+    """The topology type can be reset without a repair."""
     world.forget("db1")
     assert not run(check, state="static")["changed"]
     world.entry["TopologyType"] = "dynamic"
@@ -735,8 +726,7 @@ def test_static_ends_a_cut_off_repair_and_nothing_more(world: RepairWorld, run: 
     assert world.transfers == []
 
 
-def test_restored_fails_with_the_refusals(world: RepairWorld, run: Callable[..., dict[str, Any]]) -> None:
-    """Breaks when a refusal is a traceback, or doesn't fail."""
+def test_refusals_and_invalid_options_fail_the_module_with_a_message(world: RepairWorld, run: Callable[..., dict[str, Any]]) -> None:
     world.forget("db1")
     world.kv.clear()
     for check in (True, False):
@@ -746,7 +736,6 @@ def test_restored_fails_with_the_refusals(world: RepairWorld, run: Callable[...,
 
 
 def test_evidence_is_used_only_when_it_is_sure_and_accepted(world: RepairWorld, run: Callable[..., dict[str, Any]]) -> None:
-    """Breaks when a guess is put to use."""
     world.kv.clear()
     world.forget("db1")
     for options in ({"evidence": DISKS}, {"evidence": {"db1": [0, 3, 6]}, "from_evidence": True}):
@@ -759,21 +748,21 @@ def test_evidence_is_used_only_when_it_is_sure_and_accepted(world: RepairWorld, 
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_a_file_that_puts_a_shard_beside_its_data_is_refused(world: RepairWorld, run: Callable[..., dict[str, Any]], check: bool) -> None:
-    """Breaks when a wrong horaedb_assignment_file has a shard opened where its tables are not, after which HoraeMeta forgets them."""
+def test_an_assignment_file_that_contradicts_the_disks_is_refused(world: RepairWorld, run: Callable[..., dict[str, Any]], check: bool) -> None:
+    """A wrong horaedb_assignment_file would open a shard on a node without its tables, and HoraeMeta would then forget them."""
     world.kv.clear()
     world.forget("db1")
     wrong = {"shards": {"0": "db2", "3": "db1", "6": "db1"}, "evidence": DISKS}
     assert "shard 0 are on db1" in "".join(run(**wrong)["refusals"])
     refused = run(check, state="restored", **wrong)
     assert refused["failed"] and "shard 0 are on db1" in refused["msg"] and world.transfers == []
-    # A disk that nobody has looked at, and one of two that have files, says nothing.
+    # Neither an uninspected disk nor files on two disks contradict the file.
     for evidence in ({"db1": [0, 3, 6]}, {"db1": [0, 3, 6], "db2": [0]}):
         assert run(shards=wrong["shards"], evidence=evidence)["refusals"] == []
 
 
-def test_the_evidence_of_one_host(world: RepairWorld, run: Callable[..., dict[str, Any]], tmp_path: pathlib.Path) -> None:
-    """Breaks when the wrong directory is read, or one that can't be read passes for an empty one."""
+def test_shard_evidence_lists_the_shards_on_disk_or_reports_the_error(world: RepairWorld, run: Callable[..., dict[str, Any]], tmp_path: pathlib.Path) -> None:
+    """It must read the host's WAL directory, and must not treat an unreadable directory as empty."""
     (tmp_path / "wal" / "3").mkdir(parents=True)
     (tmp_path / "wal" / "3" / "1.log").write_text("x")
     topology = world.topology.to_dict()
@@ -784,38 +773,37 @@ def test_the_evidence_of_one_host(world: RepairWorld, run: Callable[..., dict[st
     assert run(module=shard_evidence, paths=[str(tmp_path)])["found"] == {"3": [str(tmp_path / "wal" / "3")]}
     assert "db2 has the type Kafka" in run(module=shard_evidence, topology=topology, host="db2")["msg"]
     assert "no data node" in run(module=shard_evidence, topology=topology, host="meta1")["msg"]
-    none = run(module=shard_evidence, paths=["%s/none" % tmp_path])
-    assert "no data directory %s/none" % tmp_path in none["msg"] and none["kind"] == "disk.empty"
-    # What is there and can't be read isn't taken for nothing: replace_disk.yml gives up what it doesn't see.
+    missing = run(module=shard_evidence, paths=["%s/none" % tmp_path])
+    assert "no data directory %s/none" % tmp_path in missing["msg"] and missing["kind"] == "disk.empty"
+    # An unreadable path must not count as empty: replace_disk.yml gives up the data that it doesn't find.
     (tmp_path / "file").write_text("")
     assert run(module=shard_evidence, paths=["%s/file" % tmp_path])["kind"] == "disk.unreadable"
 
 
-def test_a_log_that_can_not_be_read_is_not_taken_for_none(tmp_path: pathlib.Path) -> None:
-    """Breaks when a disk of its own for one log, which fails, passes for a node without data."""
+def test_an_unreadable_log_directory_is_an_error(tmp_path: pathlib.Path) -> None:
+    """If one log has its own disk and that disk fails, the node must not look as if it had no data."""
     (tmp_path / "manifest").symlink_to("manifest")
     with pytest.raises(disk_shards.DiskUnreadable, match="manifest: Too many levels"):
         disk_shards.on_disk(str(tmp_path))
 
 
-def test_a_shard_that_vanishes_while_it_is_read_is_no_new_disk(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
-    """Breaks when data are given up because a node, or a person, moved something on the disk just then."""
+def test_a_shard_directory_that_vanishes_during_the_scan_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    """Data must not be given up because a node or a person moved something on the disk at that moment."""
     (tmp_path / "wal" / "3").mkdir(parents=True)
-    listed = os.listdir
+    listdir = os.listdir
 
     def vanishing(path: str) -> list[str]:
         if path.endswith("/3"):
             os.rmdir(path)
-        return listed(path)
+        return listdir(path)
 
     monkeypatch.setattr(os, "listdir", vanishing)
     with pytest.raises(disk_shards.DiskUnreadable, match="wal/3: No such file"):
         disk_shards.on_disk(str(tmp_path))
 
 
-def test_the_record_s_error_is_no_bar_to_the_operator_s_word(world: RepairWorld) -> None:
-    """Breaks when a broken record can't be got round."""
+def test_an_assignment_file_works_despite_an_unreadable_record(world: RepairWorld) -> None:
     world.forget("db1")
     world.kv[KEY] = ("{", 7)
-    given = dict.fromkeys(OF_DB1, world.nodes["db1"].name)
-    assert plan(world, given).lost == OF_DB1 and plan(world, given).refusals == ()
+    shards = dict.fromkeys(OF_DB1, world.nodes["db1"].name)
+    assert plan(world, shards).lost == OF_DB1 and plan(world, shards).refusals == ()

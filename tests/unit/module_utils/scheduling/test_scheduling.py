@@ -1,4 +1,4 @@
-"""Further clusters, and where the dynamic scheduler puts shards: HoraeMeta takes what harms, so it is refused here."""
+"""Additional clusters and the dynamic scheduler's shard placement. HoraeMeta accepts harmful requests, so the collection refuses them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SECOND = ClusterEntry("second", 1, 2, "static", 100)
 
 
 class Scheduler(World):
-    """With the leader's own memory."""
+    """A fake cluster with the scheduler state that the leader keeps in memory."""
 
     def __init__(self, topology_type: str = "dynamic") -> None:
         super().__init__(topology_type=topology_type)
@@ -30,7 +30,7 @@ class Scheduler(World):
             return ok(self.frozen)
         if path.endswith("/shardAffinities"):
             if method == "POST":
-                self.affinities.update({one["shardID"]: one["numAllowedOtherShards"] for one in body})
+                self.affinities.update({affinity["shardID"]: affinity["numAllowedOtherShards"] for affinity in body})
             elif method == "DELETE":
                 self.affinities = {shard: others for shard, others in self.affinities.items() if shard not in body["shardIDs"]}
             listed = [{"shardID": shard, "numAllowedOtherShards": others} for shard, others in self.affinities.items()]
@@ -42,32 +42,32 @@ class Scheduler(World):
 def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[Scheduler]:
     monkeypatch.setattr(shard_schedule, "SETTLED", 0.2)
     monkeypatch.setattr(shard_schedule, "LOOK", 0.05)
-    made = Scheduler()
-    yield made
-    made.stop()
+    scheduler = Scheduler()
+    yield scheduler
+    scheduler.stop()
 
 
 def schedule(world: World, only_look: bool = False) -> ShardSchedule:
     return ShardSchedule(world.topology, 0.5, only_look)
 
 
-def test_the_scheduler_is_frozen_and_goes_on(world: Scheduler) -> None:
+def test_the_scheduler_is_frozen_and_resumed(world: Scheduler) -> None:
     assert schedule(world, only_look=True).freeze(True) and not world.frozen
     assert schedule(world).freeze(True) and world.frozen
     assert not schedule(world).freeze(True)
     assert schedule(world).freeze(False) and not world.frozen
 
 
-def test_a_leader_that_is_new_is_not_frozen(world: Scheduler, monkeypatch: pytest.MonkeyPatch) -> None:
-    """It would panic."""
-    looks = iter(["meta1", "meta1", "meta1", *["meta2"] * 9])
-    monkeypatch.setattr(leader, "leader_host", lambda *_: next(looks))
+def test_freezing_is_refused_right_after_a_leader_change(world: Scheduler, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The new leader would panic."""
+    leaders = iter(["meta1", "meta1", "meta1", *["meta2"] * 9])
+    monkeypatch.setattr(leader, "leader_host", lambda *_: next(leaders))
     with pytest.raises(SchedulingRefused, match="from meta1 to meta2"):
         schedule(world).freeze(True)
     assert not world.frozen
 
 
-def test_a_shard_gets_a_data_node_to_itself(world: Scheduler) -> None:
+def test_a_shard_affinity_is_set_removed_and_validated(world: Scheduler) -> None:
     assert schedule(world).allow_others(3, 0)
     assert not schedule(world).allow_others(3, 0)
     assert world.affinities == {3: 0}
@@ -77,7 +77,7 @@ def test_a_shard_gets_a_data_node_to_itself(world: Scheduler) -> None:
         schedule(world).allow_others(99, 0)
 
 
-def test_shards_with_data_are_left_alone() -> None:
+def test_scheduling_is_refused_for_a_static_cluster() -> None:
     static = Scheduler("static")
     try:
         with pytest.raises(SchedulingRefused, match="static topology"):
@@ -87,7 +87,7 @@ def test_shards_with_data_are_left_alone() -> None:
 
 
 class Entries:
-    """HoraeMeta, as far as entries go."""
+    """A fake of HoraeMeta's API for cluster entries."""
 
     def __init__(self, *entries: ClusterEntry) -> None:
         self.entries = list(entries)
@@ -103,13 +103,13 @@ class Entries:
         self.batches.append((name, topology_type, batch_size))
 
 
-def test_a_cluster_is_made_once_and_keeps_what_it_is() -> None:
+def test_a_cluster_is_created_once_and_only_its_batch_size_changes() -> None:
     meta: Any = Entries()
     assert cluster_entry.ensure(meta, SECOND, only_look=True) and meta.entries == []
     assert cluster_entry.ensure(meta, SECOND)
     assert not cluster_entry.ensure(meta, SECOND)
     assert cluster_entry.ensure(meta, ClusterEntry("second", 1, 2, "static", 200))
     assert meta.batches == [("second", "static", 200)]
-    for other in (ClusterEntry("second", 3, 2, "static", 100), ClusterEntry("second", 1, 2, "dynamic", 100)):
+    for conflicting in (ClusterEntry("second", 3, 2, "static", 100), ClusterEntry("second", 1, 2, "dynamic", 100)):
         with pytest.raises(SchedulingRefused, match="has 1 nodes, 2 shards and static topology"):
-            cluster_entry.ensure(meta, other)
+            cluster_entry.ensure(meta, conflicting)
