@@ -20,14 +20,14 @@ RELEASED = {
 
 
 def test_released_names_are_in_the_table() -> None:
-    """Breaks when a former name is dropped, or an input is renamed again without its row in the table."""
+    """A former name must never be dropped, and renaming an input again requires updating its row."""
     assert set(FORMER_NAMES.values()) >= RELEASED
     assert set(FORMER_NAMES) <= set(INPUTS)
 
 
 @pytest.mark.parametrize("on_command_line", [False, True])
 def test_former_names_set_the_inputs(tmp_path: pathlib.Path, on_command_line: bool) -> None:
-    """Breaks when preflight refuses a former name, or when a template or an action doesn't read it."""
+    """Preflight must accept a former name, and templates and actions must read it."""
     values = {former: "true" if INPUTS[current]["type"] == "bool" else "value-of-" + former for current, former in FORMER_NAMES.items()}
     read = ["%s={{ lookup('horaedb.cluster.input', '%s') }}." % names for names in zip(FORMER_NAMES.values(), FORMER_NAMES)]
     validate = {"horaedb.cluster.topology_check": {"live": False, "variables": True}}
@@ -59,13 +59,13 @@ def test_former_names_set_the_inputs(tmp_path: pathlib.Path, on_command_line: bo
         ),
     ],
 )
-def test_the_protection_of_a_data_node_may_be_in_ready(ready: dict[str, object], current: dict[str, object]) -> None:
-    """Breaks when a task made with release 0.4.0 stops a data node without protecting its shards."""
+def test_protection_options_are_still_accepted_inside_ready(ready: dict[str, object], current: dict[str, object]) -> None:
+    """Otherwise a task written for release 0.4.0 stops a data node without protecting its shards."""
     assert daemon_options({"name": "horaedb", "ready": ready}) == {"name": "horaedb", **current}
 
 
-def test_templates_read_renamed_inputs_by_the_lookup() -> None:
-    """Breaks when a role or playbook reads a renamed input as a plain variable, which ignores its former name."""
+def test_templates_read_renamed_inputs_through_the_lookup() -> None:
+    """Reading a renamed input as a plain variable would ignore its former name."""
     plain = re.compile(r"(?:\{\{|when:)[^'}]*(?:'[^']*'[^'}]*)*\b(%s)\b" % "|".join(FORMER_NAMES))
     files = [*(ROOT / "playbooks").rglob("*.yml"), *(ROOT / "roles").rglob("*.yml")]
-    assert [(path.name, found[1]) for path in files for found in plain.finditer(path.read_text(encoding="utf-8"))] == []
+    assert [(path.name, match[1]) for path in files for match in plain.finditer(path.read_text(encoding="utf-8"))] == []

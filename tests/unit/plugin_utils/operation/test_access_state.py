@@ -23,7 +23,7 @@ def test_a_member_logs_in_with_the_users_of_the_data_nodes():
     assert state_of("", hostvars).login() == {}
 
 
-def test_the_operators_own_file_provides_the_login_and_is_the_same_everywhere():
+def test_a_custom_users_file_provides_the_login_and_must_match_everywhere():
     contents = {"db1": None, "db2": b"app,canary\n", "db3": b"app,other\n", "db4": b"app,canary\r\n"}
     results = [{"item": {"host": host}, **({"content": base64.b64encode(text).decode()} if text else {})} for host, text in contents.items()]
     state = state_of("/etc/users", __preflight_users_files={"results": [*results, {"item": {"host": "db5"}, "unreachable": True}]})
@@ -39,11 +39,11 @@ def test_a_new_host_doesnt_read_the_cluster_through_closed_firewalls(admitted, e
 
 
 def test_users_that_preflight_has_not_seen_are_refused():
-    """Breaks when users in the variables of a later play leave the cluster open."""
+    """Otherwise users defined in the variables of a later play would leave the cluster open."""
     with pytest.raises(AnsibleError, match="horaedb_users"):
         state_of("", inventory_hostname="db1", horaedb_users={"app": "canary"}).users_configs()
 
 
 @pytest.mark.parametrize(("path", "options"), [("users.csv", []), ("/etc/users", ["--volume=/etc/users:/etc/users:ro"])])
-def test_a_container_gets_the_operators_own_file(path, options):
+def test_a_custom_users_file_is_mounted_into_the_container(path, options):
     assert state_of(path, inventory_hostname="db1").users_volumes() == options

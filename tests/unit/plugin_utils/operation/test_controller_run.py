@@ -1,4 +1,4 @@
-"""Which run of ansible-playbook holds a lock, and whether it still lives."""
+"""Identify the ansible-playbook run that holds a lock, and detect whether it is still running."""
 
 from __future__ import annotations
 
@@ -23,25 +23,25 @@ def typed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def in_worker() -> Operation:
-    """As a task sees it: in a child of the process that is the run."""
+    """Return the operation as a task sees it, from a child of the playbook's process."""
     with multiprocessing.get_context("fork").Pool(1) as pool:
         return pool.apply(controller_run.this_run)
 
 
-def test_all_tasks_of_a_run_are_the_same_operation() -> None:
-    """Breaks when a run is refused by its own lock, because each task calls itself another operation."""
+def test_all_tasks_of_a_run_share_one_operation_id() -> None:
+    """Otherwise a run is refused by its own lock."""
     first, second = in_worker(), in_worker()
     assert first.id == second.id
     assert (first.pid, first.what) == (os.getpid(), "restart.yml --limit db1")
 
 
-def test_a_run_that_lives_is_not_over() -> None:
-    """Breaks when the lock of a run in another terminal is taken over by itself."""
+def test_a_run_whose_process_exists_is_not_over() -> None:
+    """The lock of a run in another terminal must not be taken over automatically."""
     assert not controller_run.is_over(in_worker())
 
 
 def test_a_run_that_was_killed_is_over() -> None:
-    """Breaks when an operator who has interrupted a run has to wait ten minutes for its lock."""
+    """Otherwise an operator who has interrupted a run must wait ten minutes for its lock."""
     sleeper = subprocess.Popen(["sleep", "60"])
     holder = replace(in_worker(), pid=sleeper.pid, started=controller_run._started(sleeper.pid))
     assert not controller_run.is_over(holder)
@@ -50,8 +50,8 @@ def test_a_run_that_was_killed_is_over() -> None:
     assert controller_run.is_over(holder)
 
 
-def test_a_run_that_cannot_be_seen_is_not_over(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when the run of another user is taken for dead on a machine that hides the processes of others."""
+def test_a_run_whose_process_is_hidden_is_not_over(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Some machines hide the processes of other users."""
     holder = replace(in_worker(), started="1")
     monkeypatch.setattr(controller_run, "_started", lambda _pid: "")
     refused: list[int] = []
@@ -65,8 +65,8 @@ def test_a_run_that_cannot_be_seen_is_not_over(monkeypatch: pytest.MonkeyPatch) 
     assert refused
 
 
-def test_a_container_of_the_same_name_is_another_machine(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when two containers that share a host's name and boot take each other's runs for dead."""
+def test_a_run_in_another_pid_namespace_is_not_over(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Two containers can share a host name and boot id, and must not treat each other's runs as dead."""
     holder = replace(in_worker(), pid=2**22 + 1, started="1")
     assert controller_run.is_over(holder)
     monkeypatch.setattr("os.readlink", lambda _path: "pid:[4711]")
@@ -77,13 +77,12 @@ def test_a_container_of_the_same_name_is_another_machine(monkeypatch: pytest.Mon
     "changed",
     [{"machine": "elsewhere boot"}, {"machine": ""}],
 )
-def test_of_other_machines_nothing_is_known(changed: dict[str, Any]) -> None:
-    """Breaks when a pid of another controller is looked up on this one."""
+def test_a_run_on_another_machine_is_not_over(changed: dict[str, Any]) -> None:
+    """A pid from another controller has no meaning on this controller."""
     assert not controller_run.is_over(replace(in_worker(), pid=2**22 + 1, started="1", **changed))
 
 
-def test_a_pid_that_was_given_again_is_over() -> None:
-    """Breaks when only the number of the process is compared."""
+def test_a_run_whose_pid_was_reused_is_over() -> None:
     assert controller_run.is_over(replace(in_worker(), started="1"))
 
 
@@ -102,21 +101,21 @@ os.kill(os.getpid(), signal.SIGKILL)
 """
 
 
-def test_a_task_that_outlives_its_playbook_still_names_it() -> None:
-    """Breaks the next run for ten minutes: a lock of pid 1, which takes in orphans, is never over."""
-    said = subprocess.run(
+def test_an_orphaned_task_still_reports_the_pid_of_its_playbook() -> None:
+    """Pid 1 adopts orphans and never ends, so a lock with that pid would block the next run for ten minutes."""
+    process = subprocess.run(
         [sys.executable, "-c", ORPHAN],
         capture_output=True,
         text=True,
         timeout=60,
         env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
     )
-    playbook, named = said.stdout.split()
-    assert named == playbook, said
+    playbook, reported_pid = process.stdout.split()
+    assert reported_pid == playbook, process
 
 
-def test_a_user_without_a_name_has_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a run in a container, whose user has no entry in passwd, ends in a traceback."""
+def test_a_user_without_a_name_is_identified_by_uid(monkeypatch: pytest.MonkeyPatch) -> None:
+    """In a container, the user may have no entry in passwd."""
     for name in ("SUDO_USER", "LOGNAME", "USER", "LNAME", "USERNAME"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr("pwd.getpwuid", lambda uid: {}[uid])

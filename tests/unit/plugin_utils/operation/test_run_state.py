@@ -36,7 +36,7 @@ def test_a_former_port_stays_open_while_it_may_be_in_use(variables, closing):
     ("difference", "before_restart", "before_downtime"),
     [({}, False, False), ({"generation": "b"}, True, True), ({"running": None}, True, False), ({"stale": True}, True, False), ({"damaged": True}, True, False)],
 )
-def test_only_changes_of_the_process_are_pending(difference, before_restart, before_downtime):
+def test_only_changes_that_affect_the_process_are_pending(difference, before_restart, before_downtime):
     result = {"generation": "a", "current": "a", "running": "a", "steps": ["write /etc/logrotate.d/horaedb"], **difference}
     assert [bool(state(horaedb_result=result, operation_may_be_down=down).pending_changes()) for down in (False, True)] == [before_restart, before_downtime]
 
@@ -46,7 +46,7 @@ def test_only_hosts_that_are_down_may_be_excluded():
 
 
 @pytest.mark.parametrize(("folder", "base"), [("backups", "/cwd"), ("~/backups", "/user")])
-def test_the_newest_snapshot_is_saved_relative_to_the_operator(monkeypatch, folder, base):
+def test_the_newest_snapshot_is_saved_relative_to_the_operators_directories(monkeypatch, folder, base):
     monkeypatch.setenv("PWD", "/cwd")
     monkeypatch.setenv("HOME", "/user")
     hostvars = {host: {"horaemeta_snapshot": {"snapshot": "/a/1Z.snapshot", "revision": number, "size": 1, "keys": 1}} for number, host in enumerate(HOSTS[:2])}

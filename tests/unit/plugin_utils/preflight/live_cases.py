@@ -1,4 +1,4 @@
-"""What is refused because of what lives, or of what lies on the disks: one row per difference."""
+"""Conflicts between the inventory and the running cluster or the data on disk, one case per difference."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _LOCAL = {
     for table in ("analytic.wal.", "analytic.storage.object_store.")
     for key, value in (("type", "Local"), ("data_dir", "/var/lib/horaedb"))
 }
-# What the daemons of the good inventory were started with.
+# The settings that the daemons of the good inventory were started with.
 RUNS: dict[str, dict[str, dict[str, str]]] = {
     **{
         member.host: {
@@ -79,17 +79,17 @@ def state(host: str, **values: Any) -> HostState:
 
 
 def states(*hosts: str, **values: Any) -> dict[str, HostState]:
-    """Hosts that hold the data of their daemon, unless `values` say otherwise."""
+    """Return the states of hosts that hold their daemon's data, unless `values` override that."""
     return {host: state(host, **values) for host in (hosts or (*MEMBERS, *NODES))}
 
 
 def runs(looked: States) -> dict[str, Mapping[str, Mapping[str, str]]]:
-    """As with_former_places() takes them."""
-    return {host: one.runs for host, one in looked.items()}
+    """Return the running configuration of each host, in the format of with_former_places()."""
+    return {host: host_state.runs for host, host_state in looked.items()}
 
 
 def living() -> Observation:
-    """Three members led by meta1, three nodes, a record: what the good inventory asks for."""
+    """Return a running cluster that matches the good inventory: three members led by meta1, three data nodes and a record."""
     topology = good()
     return Observation(
         members=tuple(MemberSeen(m.host, True, True, "meta1", "meta1", False) for m in topology.members),
@@ -107,7 +107,7 @@ def living() -> Observation:
 
 
 def silent(_seen: Observation) -> Observation:
-    """Nothing answers: fresh hosts, or a cluster that is down."""
+    """Return an observation in which no daemon responds, as on new hosts or in a stopped cluster."""
     return Observation(tuple(MemberSeen(host) for host in MEMBERS), tuple(NodeSeen(host) for host in NODES))
 
 
@@ -136,7 +136,7 @@ def both(first: See, second: See) -> See:
 
 
 def listed(*changed: EtcdMember) -> See:
-    """Entries of etcd's member list replaced or, with a new id, added."""
+    """Replace entries in etcd's member list, or add them if their id is new."""
 
     def see(seen: Observation) -> Observation:
         by_id = {member.id: member for member in (*(seen.etcd_members or ()), *changed)}
@@ -151,7 +151,7 @@ def without(name: str) -> dict[int, tuple[str, ...]]:
 
 @dataclass(frozen=True)
 class LiveCase:
-    """A good living cluster, changed by `see`, under an inventory with changes, on hosts in these states."""
+    """A healthy running cluster modified by `see`, with inventory changes and host states."""
 
     name: str
     found: Mapping[str, Iterable[str]]

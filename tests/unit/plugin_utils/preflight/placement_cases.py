@@ -1,4 +1,4 @@
-"""What is refused about addresses, names, ports and directories: one row per change."""
+"""Mistakes in addresses, names, ports and directories, one case per change."""
 
 from __future__ import annotations
 

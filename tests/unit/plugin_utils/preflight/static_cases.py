@@ -1,4 +1,4 @@
-"""What is refused without asking any host: one row per change."""
+"""Inventory mistakes that are detected without contacting a host, one case per change."""
 
 from __future__ import annotations
 
@@ -327,7 +327,7 @@ CLUSTER_WIDE = [
 
 CASES = UNREADABLE + CLUSTER_WIDE + PLACEMENT
 
-# Looks odd, and is right.
+# Inventories that are valid, even if they look unusual.
 ACCEPTED = [
     Case("three and three", {}),
     Case("count and ports as texts, as -e gives them", {}, members={"*": {COUNT: "3", "horaemeta_http_port": "8080"}}),

@@ -1,4 +1,4 @@
-"""Users, firewall and TLS in the inventory: the findings, and the ports that follow."""
+"""Users, firewall and TLS in the inventory: the findings and the resulting open ports."""
 
 from __future__ import annotations
 
@@ -75,13 +75,13 @@ def test_all_data_nodes_need_the_same_users():
 
 
 @pytest.mark.parametrize("content", [b"", b"app,canary\n\n", b"canary\n", b"app,\xff"])
-def test_a_file_that_horaedb_refuses_is_refused(content):
+def test_a_users_file_that_horaedb_rejects_is_refused(content):
     with pytest.raises(ValueError, match=r"line \d|UTF-8") as error:
         users.parse_file(content)
     check(access_rules.wrong_users_file(topology_with(OWN_FILE), {"db1": str(error.value)}), {"users.file": ["db1"]}, ["/etc/horaedb/users"])
 
 
-def test_the_file_has_the_same_lines_in_every_order():
+def test_the_users_file_is_sorted_and_can_be_parsed_again():
     text = users.file_text({"b": {"password": "x,y"}, "a": "z"})
     assert text == "a,z\nb,x,y\n" and users.parse_file(text.replace("\n", "\r\n").encode()) == {"a": "z", "b": "x,y"}
 
@@ -94,7 +94,7 @@ def test_authentication_is_on_only_with_users():
 @pytest.mark.parametrize(
     ("hosts", "is_running", "expected"), [({"db1": True}, False, {"firewall.limit": ["db1"]}), ({"db1": True}, True, {}), ({"db1": True, "db2": False}, False, {})]
 )
-def test_a_blocked_host_isnt_taken_for_a_stopped_cluster(hosts, is_running, expected):
+def test_a_limited_run_is_refused_if_firewalls_may_hide_the_cluster(hosts, is_running, expected):
     check(access_rules.limited_run(good(), hosts, is_running), expected, ["--limit"] if expected else [])
 
 
@@ -110,7 +110,7 @@ def test_a_blocked_host_isnt_taken_for_a_stopped_cluster(hosts, is_running, expe
         ({"horaedb_clients": [], "horaedb_cluster_administrators": ["198.51.100.7"]}, {5440, 8831, 3307, 5433}),
     ],
 )
-def test_the_ports_of_a_data_node_for_a_host_outside_of_the_cluster(variables, ports):
+def test_an_outside_host_reaches_only_the_permitted_data_node_ports(variables, ports):
     topology = topology_with(variables)
     rules = Access.from_variables({**access_rules.VARIABLES, **variables}).firewall_rules(topology, "db1")
     ruleset = Ruleset.from_dict({"rules": rules, "addresses": advertised_addresses(topology)})
@@ -132,12 +132,12 @@ def test_unprotected_ports_are_a_finding_until_the_operator_decides(firewall, pr
     [(["ufw"], True, False), (["ufw"], False, True), (["rules"], True, True), (["rules", "admitted"], True, False), ([], False, False)],
 )
 def test_only_new_hosts_and_new_addresses_may_be_blocked(present, has_daemon, expected):
-    """Breaks when a cluster behind the operator's own ufw rules can't be started without a dead member."""
+    """A cluster behind the operator's own ufw rules must be able to start without a dead member."""
     assert access_needs.Host(Access.from_variables(access_rules.VARIABLES), present, has_daemon).may_be_blocked == expected
 
 
 @pytest.mark.parametrize(("present", "expected"), [([], False), (["selinux"], False), (["ufw"], True), (["firewalld"], True), (["rules", "table"], True)])
 def test_only_an_active_firewall_can_be_opened(present, expected):
-    """Breaks when preflight refuses a port that the new rules would open, or plans rules on bare hosts, which delays a refusal by 4 s."""
+    """Preflight must not refuse a port that the new rules would open. Planning rules on hosts without a firewall delays a refusal by 4 s."""
     host = access_needs.Host(Access.from_variables({**access_rules.VARIABLES, **FIREWALL}), present, has_daemon=False)
     assert access_needs.needs(good(), {"meta1": host})["may_open_ports"] == expected

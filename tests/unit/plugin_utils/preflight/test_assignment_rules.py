@@ -1,4 +1,4 @@
-"""The assignment file as people save it."""
+"""Reading the shard assignment file, in the encodings and with the mistakes that operators produce."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_a_file_is_read_from_the_home_directory_in_each_encoding(tmp_path: pathl
 @pytest.mark.parametrize("text", ['{"0": "db1", "0": "db2"}', '["db1"]', "0: db1", '{"0": "db1",}', "", '{"0": "db9"}', '{"8": "db1"}', '{"0": "d\xe9"}'])
 def test_a_wrong_file_is_refused_with_its_name(tmp_path: pathlib.Path, text: str) -> None:
     (tmp_path / "a.json").write_text(text, encoding="latin-1")
-    [found] = wrong_assignment(good(), str(tmp_path / "a.json"))
-    assert found.rule == "repair.assignment" and str(tmp_path / "a.json") in found.what
-    [found] = wrong_assignment(good(), str(tmp_path / "missing.json"))
-    assert found.rule == "repair.assignment"
+    [finding] = wrong_assignment(good(), str(tmp_path / "a.json"))
+    assert finding.rule == "repair.assignment" and str(tmp_path / "a.json") in finding.what
+    [finding] = wrong_assignment(good(), str(tmp_path / "missing.json"))
+    assert finding.rule == "repair.assignment"

@@ -23,7 +23,7 @@ from tests.unit.helpers.model_inventory import good
 
 
 def free_port() -> int:
-    """Below the range from which the kernel assigns ports to the connections of other tests."""
+    """Return a free port below the range from which the kernel assigns ports to the connections of other tests."""
     while True:
         port = random.randrange(20000, 32000)
         if is_free(port):
@@ -63,14 +63,14 @@ def wait_until_free(ports: list[int], seconds: float = 5) -> bool:
     return all(map(is_free, ports))
 
 
-def test_connections_to_every_daemon() -> None:
-    """Breaks when a daemon's port isn't tested from a host that uses it, or a member's peer port from a data node."""
+def test_each_host_tests_the_daemon_ports_that_it_uses() -> None:
+    """Data nodes don't test the members' peer ports."""
     cluster = good()
     assert len(wanted(cluster, "meta1")) == 3 * 3 + 3 * 2 and len(wanted(cluster, "db1")) == 3 * 2 + 3 * 2
 
 
 def test_ports_are_held_until_every_caller_has_connected(topology: Topology) -> None:
-    """Breaks when a daemon finds its port in use after a successful test, or when the hosts have to run at the same time."""
+    """The hosts don't have to run at the same time. After a successful test, the ports must be free for the daemons."""
     [node] = topology.nodes
     listening = run(connections.listen_command(sys.executable, topology, node.host, ["meta1", node.host]))
     ports = sorted([node.grpc_port, node.http_port])
@@ -81,15 +81,15 @@ def test_ports_are_held_until_every_caller_has_connected(topology: Topology) -> 
     assert wait_until_free(ports)
 
 
-def test_hosts_that_run_both_halves_at_the_same_time(topology: Topology) -> None:
-    """Breaks when a playbook for 0.5.0 misses a host whose ports nothing holds."""
+def test_a_closed_port_fails_if_its_host_should_be_listening(topology: Topology) -> None:
+    """Playbooks for 0.5.0 listen and connect at the same time. They must still detect a host on whose ports nothing listens."""
     [node] = topology.nodes
     with socket.create_server(("0.0.0.0", node.grpc_port)):
         assert [bool(reason) for reason in connect(topology, "meta1", {}, topology.hosts)] == [False, True]
 
 
 def test_a_new_listener_replaces_the_previous_one(topology: Topology) -> None:
-    """Breaks when the next run finds the ports in use after a failed test."""
+    """Otherwise the next run finds the ports in use after a failed test."""
     [node] = topology.nodes
     for _run in range(2):
         assert run(connections.listen_command(sys.executable, topology, node.host, ["meta1"]))["taken"] == {}
@@ -98,7 +98,7 @@ def test_a_new_listener_replaces_the_previous_one(topology: Topology) -> None:
 
 
 def test_ports_are_free_soon_after_a_failed_test(topology: Topology) -> None:
-    """Breaks when the next command finds the daemons' ports in use, because a blocked host never connected."""
+    """A blocked host never connects, but the next command needs the daemons' ports."""
     [node] = topology.nodes
     ports = [node.grpc_port, node.http_port]
     run(connections.listen_command(sys.executable, topology, node.host, ["meta1", "blocked"]))
@@ -106,15 +106,15 @@ def test_ports_are_free_soon_after_a_failed_test(topology: Topology) -> None:
     assert wait_until_free(ports, connection_probe.IDLE + 10)
 
 
-def test_a_port_of_another_program(topology: Topology) -> None:
+def test_a_port_in_use_is_reported_with_its_process(topology: Topology) -> None:
     [node] = topology.nodes
     with socket.create_server(("0.0.0.0", node.grpc_port)):
         listening = run(connections.listen_command(sys.executable, topology, node.host, []))
     assert listening == {"held": [], "taken": {str(node.grpc_port): "pid %d (%s)" % (os.getpid(), pathlib.Path("/proc/self/comm").read_text().strip())}}
 
 
-def test_a_stopped_daemon_is_no_blocked_connection(topology: Topology) -> None:
-    """Breaks when site.yml refuses a new host because a daemon on another host is down."""
+def test_a_stopped_daemon_does_not_count_as_a_blocked_connection(topology: Topology) -> None:
+    """site.yml must not refuse a new host because a daemon on another host is down."""
     [node] = topology.nodes
     assert connect(topology, "meta1", {}) == ["", ""]
     assert all(connect(topology, "meta1", {node.host: [node.grpc_port, node.http_port]}))
@@ -139,13 +139,13 @@ def other_end(request: pytest.FixtureRequest) -> Iterator[int]:
 @pytest.mark.parametrize(
     ("other_end", "reason"), [("db1", connection_probe.SMALL_PACKETS), ("db2", connection_probe.OTHER_HOST + "db2")], indirect=["other_end"]
 )
-def test_the_wrong_answer(other_end: int, reason: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_long_answer_or_a_wrong_host_is_reported(other_end: int, reason: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(connection_probe, "ANSWER_TIMEOUT", 1.0)
     assert connection_probe.connect("meta1", [["db1", "127.0.0.1", other_end, True]]) == [reason]
 
 
-def test_an_address_of_no_interface(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a typing error in an address is reported as a firewall."""
+def test_a_timeout_on_the_hosts_own_address_is_reported_as_not_local(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A typo in an address must not be reported as a firewall problem."""
 
     def time_out(*_arguments: object) -> None:
         raise socket.timeout
@@ -160,7 +160,7 @@ HTTP = Connection("db2", "192.0.2.22", 5440, "HoraeDB's HTTP API", "horaedb_addr
 
 
 def result(*failed: tuple[Connection, str], taken: dict[str, str] | None = None) -> dict[str, Any]:
-    return {"tried": 15, "unreached": [dict(vars(one), why=why) for one, why in failed], "taken": taken or {}, "address": "192.0.2.22"}
+    return {"tried": 15, "unreached": [dict(vars(connection), why=why) for connection, why in failed], "taken": taken or {}, "address": "192.0.2.22"}
 
 
 @pytest.mark.parametrize(
@@ -182,17 +182,17 @@ def result(*failed: tuple[Connection, str], taken: dict[str, str] | None = None)
         ({"db1": result(taken={"8831": "pid 7 (nc)"})}, [("connection.port", ("db1",), ["8831", "pid 7 (nc)"])]),
     ],
 )
-def test_rules(tested: dict[str, Any], found: list[tuple[str, tuple[str, ...], list[str]]]) -> None:
+def test_connection_results_get_the_expected_findings(tested: dict[str, Any], found: list[tuple[str, tuple[str, ...], list[str]]]) -> None:
     findings = connection_rules.problems(tested)
-    assert [(one.rule, one.hosts) for one in findings] == [(rule, hosts) for rule, hosts, _values in found]
+    assert [(actual.rule, actual.hosts) for actual in findings] == [(rule, hosts) for rule, hosts, _values in found]
     for finding, (_rule, _hosts, values) in zip(findings, found):
         assert [value for value in values if value not in finding.what + finding.change] == []
 
 
-def test_hosts_with_the_same_blocked_ports_are_one_finding() -> None:
-    """Breaks when a firewall on a hundred hosts gives a hundred lines."""
+def test_hosts_with_the_same_blocked_ports_share_one_finding() -> None:
+    """Otherwise a firewall on a hundred hosts produces a hundred lines."""
     others = [replace(HTTP, host=host) for host in ("db3", "db4")]
-    tested = {"db1": result(*((one, connection_probe.NO_ANSWER) for one in (HTTP, *others)))}
+    tested = {"db1": result(*((connection, connection_probe.NO_ANSWER) for connection in (HTTP, *others)))}
     [finding] = connection_rules.problems(tested)
     assert finding.hosts == ("db2", "db3", "db4")
 
@@ -204,8 +204,8 @@ def test_a_dead_host_can_be_excluded(down, in_run, refused):
     assert bool(connection_rules.problems(tested, down)) is refused
 
 
-def test_a_daemon_that_has_just_exited_isnt_another_program(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when restore.yml is refused because HoraeDB keeps restarting without HoraeMeta."""
+def test_a_daemon_that_just_exited_is_not_a_port_conflict(monkeypatch: pytest.MonkeyPatch) -> None:
+    """HoraeDB keeps restarting without HoraeMeta, and restore.yml must not be refused because of that."""
     with socket.create_server(("0.0.0.0", 0)) as daemon:
         monkeypatch.setattr(connection_probe, "_is_active", lambda _unit: daemon.close())
         assert connection_probe.listen("exited-%d" % os.getpid(), {str(daemon.getsockname()[1]): "horaedb"}, {}, 1)["taken"] == {}

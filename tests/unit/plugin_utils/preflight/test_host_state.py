@@ -1,4 +1,4 @@
-"""The one shell line: what it says on a real host, and what is made of it."""
+"""The shell script that inspects a host: its output on this machine, and how the output is parsed and checked."""
 
 from __future__ import annotations
 
@@ -46,58 +46,57 @@ def write(path: pathlib.Path, text: str) -> pathlib.Path:
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_refused(case: HostCase) -> None:
+def test_an_unsuitable_host_gets_the_expected_findings(case: HostCase) -> None:
     check(problems(case.state(), PYTHON), case.found, case.words)
 
 
 @pytest.mark.parametrize("values", ACCEPTED, ids=str)
-def test_accepted(values: Mapping[str, Any]) -> None:
+def test_a_suitable_host_has_no_findings(values: Mapping[str, Any]) -> None:
     assert problems(state("db1", **values), PYTHON) == []
 
 
-def test_the_script_tells_the_truth_about_this_machine(tmp_path: pathlib.Path) -> None:
-    seen = run([], [tmp_path])
-    assert seen.python == sys.version_info[:2]
-    assert seen.uid == int(subprocess.run(["id", "-u"], capture_output=True, text=True, check=True).stdout)
-    assert seen.architecture == os.uname().machine
-    assert "glibc %s" % ".".join(map(str, seen.glibc)) == os.confstr("CS_GNU_LIBC_VERSION")
-    assert seen.boot == pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip()
-    assert (seen.member_holds, seen.node_holds) == (False, False)
+def test_the_script_reports_correct_facts_about_this_machine(tmp_path: pathlib.Path) -> None:
+    host_state = run([], [tmp_path])
+    assert host_state.python == sys.version_info[:2]
+    assert host_state.uid == int(subprocess.run(["id", "-u"], capture_output=True, text=True, check=True).stdout)
+    assert host_state.architecture == os.uname().machine
+    assert "glibc %s" % ".".join(map(str, host_state.glibc)) == os.confstr("CS_GNU_LIBC_VERSION")
+    assert host_state.boot == pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip()
+    assert (host_state.member_holds, host_state.node_holds) == (False, False)
 
 
-def test_a_missing_python_is_told_by_a_shell(tmp_path: pathlib.Path) -> None:
-    seen = run([], [], python=str(tmp_path / "no python here"))
-    assert [finding.rule for finding in problems(seen, PYTHON) if finding.rule == "host.python"] == ["host.python"]
+def test_the_shell_script_detects_a_missing_python(tmp_path: pathlib.Path) -> None:
+    host_state = run([], [], python=str(tmp_path / "no python here"))
+    assert [finding.rule for finding in problems(host_state, PYTHON) if finding.rule == "host.python"] == ["host.python"]
 
 
-def test_data_is_seen_in_any_of_the_directories(tmp_path: pathlib.Path) -> None:
+def test_data_is_detected_in_any_of_the_directories(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "second dir" / "store" / "1" / "2.sst", "rows")
-    seen = run([tmp_path / "none"], [tmp_path / "none", tmp_path / "second dir"])
-    assert (seen.member_holds, seen.node_holds) == (False, True)
+    host_state = run([tmp_path / "none"], [tmp_path / "none", tmp_path / "second dir"])
+    assert (host_state.member_holds, host_state.node_holds) == (False, True)
 
 
-def test_data_behind_a_link_are_data(tmp_path: pathlib.Path) -> None:
-    """Breaks when a data directory that was moved to another disk by a link counts as empty, and members without data begin a new cluster over it."""
+def test_data_behind_a_symlink_is_detected(tmp_path: pathlib.Path) -> None:
+    """If a data directory that links to another disk counted as empty, members without data would start a new cluster over it."""
     write(tmp_path / "a disk" / "store" / "1" / "2.sst", "rows")
     (tmp_path / "horaedb").symlink_to(tmp_path / "a disk")
     assert run([], [tmp_path / "horaedb"]).node_holds
 
 
-def test_whose_a_directory_is_and_where_it_leads(tmp_path: pathlib.Path) -> None:
-    """Breaks when somebody else's files are taken for nobody's, or a link for what it leads to."""
+def test_the_script_reports_owner_emptiness_and_target_of_each_directory(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "a disk" / "rows", "rows")
     (tmp_path / "link").symlink_to(tmp_path / "a disk")
     (tmp_path / "empty").mkdir()
     folders = [str(tmp_path / name) for name in ("link", "empty", "none")]
     shell = subprocess.run(["/bin/sh"], input=script(sys.executable, [], [], folders), capture_output=True, text=True, check=True, timeout=30)
-    me = tmp_path.owner()
-    assert parse("db1", shell.stdout).places == {folders[0]: (me, True, str(tmp_path / "a disk")), folders[1]: (me, False, folders[1])}
+    owner = tmp_path.owner()
+    assert parse("db1", shell.stdout).places == {folders[0]: (owner, True, str(tmp_path / "a disk")), folders[1]: (owner, False, folders[1])}
 
 
-def test_a_member_holds_only_what_is_its_own(tmp_path: pathlib.Path) -> None:
+def test_member_data_does_not_count_as_data_node_data(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "etcd" / "member" / "snap" / "db", "metadata")
-    seen = run([tmp_path / "etcd"], [])
-    assert (seen.member_holds, seen.node_holds) == (True, False)
+    host_state = run([tmp_path / "etcd"], [])
+    assert (host_state.member_holds, host_state.node_holds) == (True, False)
 
 
 RECORD = assignment.key("defaultCluster")
@@ -115,8 +114,8 @@ TABLE = "/horaedb/v1/cluster/%020d/schema/%020d/table/%020d"
     ],
 )
 @pytest.mark.parametrize("place", ["etcd/member/snap/db", "wal/0000000000000000-0000000000000000.wal", "etcd/member/wal/0.wal"])
-def test_a_cluster_that_has_been_in_use(place: str, contents: list[str], used: bool, tmp_path: pathlib.Path) -> None:
-    """Breaks when the metadata of a cluster with tables, or of one that was verified, can be made again."""
+def test_user_tables_or_a_record_mark_a_member_as_used(place: str, contents: list[str], used: bool, tmp_path: pathlib.Path) -> None:
+    """The metadata of a cluster that has tables, or was verified, must never be recreated."""
     write(tmp_path / "etcd" / "member" / "snap" / "other", "x")
     write(tmp_path / place, "\0".join(["\x12\x04head", *contents, "\x00" * 100]))
     assert run([tmp_path / "etcd"], []).member_used is used
@@ -127,8 +126,8 @@ def test_replaced_data_are_not_in_use(tmp_path: pathlib.Path) -> None:
     assert not run([], [tmp_path]).node_holds
 
 
-def test_a_restore_that_was_cut_off_is_seen(tmp_path: pathlib.Path) -> None:
-    """Breaks when site.yml leaves it at that, and new tables get the numbers, and the rows, of lost ones."""
+def test_an_interrupted_restore_is_detected(tmp_path: pathlib.Path) -> None:
+    """If site.yml ignored it, new tables would get the ids and rows of lost tables."""
     assert not run([tmp_path / "etcd"], []).restored
     (tmp_path / UNFINISHED).touch()
     assert run([tmp_path / "none" / "etcd", tmp_path / "etcd"], []).restored
@@ -146,24 +145,24 @@ def test_a_data_directory_may_be_called_cache(tmp_path: pathlib.Path) -> None:
     assert run([], [tmp_path / "cache"]).node_holds
 
 
-def test_a_path_is_never_a_command(tmp_path: pathlib.Path) -> None:
+def test_a_path_is_never_executed_as_a_command(tmp_path: pathlib.Path) -> None:
     trap = tmp_path / "trap"
     run([tmp_path / ("'; touch %s; echo '" % trap)], [tmp_path / ("$(touch %s)" % trap)])
     assert not trap.exists()
 
 
 @pytest.mark.parametrize("answer", ["", "sudo: a password is required\n", "uid=0\n", "uid=root\nnode_holds=no\n"])
-def test_other_output_is_not_a_state(answer: str) -> None:
+def test_unexpected_output_raises_a_value_error(answer: str) -> None:
     with pytest.raises(ValueError):
         parse("db1", answer)
 
 
-def test_a_banner_around_the_answer_does_no_harm() -> None:
-    seen = parse("db1", "Welcome to db1!\nuid=0\npython=3.9\nsystemd=\nmember_holds=no\nnode_holds=yes\nBye\n")
-    assert (seen.uid, seen.python, seen.systemd, seen.node_holds) == (0, (3, 9), 0, True)
+def test_a_login_banner_around_the_output_is_ignored() -> None:
+    host_state = parse("db1", "Welcome to db1!\nuid=0\npython=3.9\nsystemd=\nmember_holds=no\nnode_holds=yes\nBye\n")
+    assert (host_state.uid, host_state.python, host_state.systemd, host_state.node_holds) == (0, (3, 9), 0, True)
 
 
-def test_round_trip_and_unknown_hosts() -> None:
+def test_by_host_restores_states_and_skips_hosts_without_one() -> None:
     """Hosts outside of --limit have no state."""
     assert by_host({"db1": state("db1").to_dict(), "db2": None, "db3": {}}) == {"db1": state("db1")}
 
@@ -172,8 +171,8 @@ def test_same_machine_needs_both_ids() -> None:
     assert same_machine([state("a", machine="m", boot="b"), state("b", machine="m", boot="b"), state("c", machine="m")]) == [("a", "b")]
 
 
-def test_what_a_daemon_was_started_with_is_told_and_no_secret(tmp_path: pathlib.Path) -> None:
-    """Breaks when the file on disk is read instead of that of the running generation, or when a key leaves the host that nobody asked for."""
+def test_the_script_reports_the_running_configuration_without_secrets(tmp_path: pathlib.Path) -> None:
+    """The script must read the running generation, not the staged one. Only the requested keys may leave the host."""
     generations = tmp_path / "generations"
     for name, port in (("running", 5440), ("staged", 5441)):
         write(
@@ -185,10 +184,12 @@ def test_what_a_daemon_was_started_with_is_told_and_no_secret(tmp_path: pathlib.
     members = "".join("    server meta%d 192.0.2.1%d:2379 check port 8080 on-marked-up x\n    server etcd-meta%d 192.0.2.1%d:2379 backup\n" % (n, n, n, n) for n in (1, 2))
     haproxy = [sys.executable, "-c", "import time; time.sleep(60)", "-f", str(write(tmp_path / "haproxy.cfg", "frontend horaemeta\n    bind 127.0.0.1:12379\n" + members))]
     with subprocess.Popen(["sleep", "60"], env={"HORAE_GENERATION": "running"}) as process, subprocess.Popen(haproxy) as proxy:
-        # In systemd's order, which is none of its own.
-        shown = "MainPID=0\nId=horaemeta.service\nActiveState=inactive\n\nMainPID=%d\nId=horaedb.service\nActiveState=active\n" % process.pid
-        shown += "\nMainPID=7\nId=horaedb-shard-keeper.service\nActiveState=active\n\nMainPID=%d\nId=horaedb-meta-proxy.service\nActiveState=active\n" % proxy.pid
-        systemctl = write(tmp_path / "bin" / "systemctl", "#!/bin/sh\n[ $1 = show ] && cat <<END\n%sEND\n" % shown)
+        # systemd prints the properties in an order of its own choosing.
+        systemctl_output = "MainPID=0\nId=horaemeta.service\nActiveState=inactive\n\nMainPID=%d\nId=horaedb.service\nActiveState=active\n" % process.pid
+        systemctl_output += (
+            "\nMainPID=7\nId=horaedb-shard-keeper.service\nActiveState=active\n\nMainPID=%d\nId=horaedb-meta-proxy.service\nActiveState=active\n" % proxy.pid
+        )
+        systemctl = write(tmp_path / "bin" / "systemctl", "#!/bin/sh\n[ $1 = show ] && cat <<END\n%sEND\n" % systemctl_output)
         systemctl.chmod(0o755)
         text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
         environment = {**os.environ, "PATH": "%s:%s" % (systemctl.parent, os.environ["PATH"])}
@@ -214,8 +215,8 @@ def test_what_a_daemon_was_started_with_is_told_and_no_secret(tmp_path: pathlib.
     }
 
 
-def test_what_a_stopped_daemon_had_counts_where_its_data_lie(tmp_path: pathlib.Path) -> None:
-    """Breaks when a cluster that is down comes up with another name or on another directory; or when a first deployment that failed can't be corrected."""
+def test_a_stopped_daemons_configuration_counts_if_it_has_data(tmp_path: pathlib.Path) -> None:
+    """A stopped cluster must not start with another name or directory, but a failed first deployment must be correctable."""
     unit = write(tmp_path / "horaedb.service", "[Service]\nEnvironmentFile=%s/environment\n" % (tmp_path / "generations" / "last"))
     write(tmp_path / "generations" / "last" / "horaedb.toml", '[analytic.wal]\ntype = "Local"\ndata_dir = "%s"\n' % (tmp_path / "da ta"))
     write(tmp_path / "generations" / "last" / "environment", 'HORAEDB_SERVER_ADDR="db1.example.com"\nTOKEN="canary"\n')
@@ -228,12 +229,12 @@ def test_what_a_stopped_daemon_had_counts_where_its_data_lie(tmp_path: pathlib.P
 
     assert runs() == {}
     write(tmp_path / "da ta" / "0" / "1.sst", "rows")
-    found = runs()["horaedb"]
-    assert (found["node.addr"], found["analytic.wal.data_dir"]) == ("db1.example.com", str(tmp_path / "da ta"))
+    settings = runs()["horaedb"]
+    assert (settings["node.addr"], settings["analytic.wal.data_dir"]) == ("db1.example.com", str(tmp_path / "da ta"))
 
 
-def test_a_member_s_file_has_no_sections_and_its_unit_has(tmp_path: pathlib.Path) -> None:
-    """Breaks when a file is read with the last section of the one before, and nothing that a member runs with is known."""
+def test_a_members_configuration_does_not_inherit_the_units_last_section(tmp_path: pathlib.Path) -> None:
+    """The unit has sections, and the member's file has none. With an inherited section, none of the member's settings would be found."""
     generation = tmp_path / "generations" / "last"
     unit = write(tmp_path / "horaemeta.service", "[Service]\nEnvironmentFile=%s/environment\n" % generation)
     write(generation / "horaemeta.service", "[Unit]\n[Service]\nStandardOutput=append:/srv/logs/horaemeta.log\n\n[Install]\nWantedBy=multi-user.target\n")
@@ -241,12 +242,12 @@ def test_a_member_s_file_has_no_sections_and_its_unit_has(tmp_path: pathlib.Path
     write(tmp_path / "data" / "etcd" / "member", "metadata")
     text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
     shell = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=True, timeout=30)
-    found = parse("meta1", shell.stdout).runs["horaemeta"]
-    assert (found["log_dir"], found["data-dir"], found["http-port"]) == ("/srv/logs", str(tmp_path / "data"), "8080")
+    settings = parse("meta1", shell.stdout).runs["horaemeta"]
+    assert (settings["log_dir"], settings["data-dir"], settings["http-port"]) == ("/srv/logs", str(tmp_path / "data"), "8080")
 
 
-def test_what_a_stopped_daemon_without_local_data_had_counts_once_it_was_ready(tmp_path: pathlib.Path) -> None:
-    """Breaks when a data node on remote storage that was stopped to be moved is taken for one that was never there."""
+def test_a_stopped_daemon_without_local_data_counts_once_it_was_ready(tmp_path: pathlib.Path) -> None:
+    """A data node on remote storage that was stopped for a move must not be mistaken for a new node."""
     unit = write(tmp_path / "horaedb.service", "[Service]\nEnvironmentFile=%s/environment\n" % (tmp_path / "generations" / "last"))
     write(tmp_path / "generations" / "last" / "horaedb.toml", '[analytic.wal]\ntype = "Kafka"\n')
     text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
@@ -257,15 +258,14 @@ def test_what_a_stopped_daemon_without_local_data_had_counts_once_it_was_ready(t
         assert ("horaedb" in parse("db1", shell.stdout).runs) is ready
 
 
-def test_who_may_leave_out_a_host_that_is_down_is_said() -> None:
-    """Breaks when an operator is sent from one refusal into the next: a new cluster can't do without a host, and a static one not without a data node."""
+def test_an_unreachable_host_finding_explains_when_limit_can_be_used() -> None:
+    """The advice must not lead to another refusal: a new cluster needs all hosts, and a static cluster needs all data nodes."""
     [finding] = unreachable("meta3", "timed out")
     assert "--limit '!meta3'" in finding.change
     assert "first deployment" in finding.change
 
 
-def test_a_node_is_known_by_its_former_port_while_it_has_another() -> None:
-    """Breaks when every host is asked at a port that it gets with its next restart."""
+def test_a_node_keeps_its_former_port_until_it_is_restarted() -> None:
     runs = {"horaedb": {"server.http_port": "5439"}}
     nodes = with_former_places(good(), {"db1": RUNS["db1"], "db2": runs, "db3": {}}).nodes
     assert [(node.former_http_port, node.http.former) for node in nodes] == [(0, ""), (5439, "http://192.0.2.22:5439"), (0, "")]
@@ -275,7 +275,7 @@ NEW = {"http-port": "8080", "client-urls": "http://0.0.0.0:2379,http://0.0.0.0:2
 FORMER = {"http-port": "8079", "client-urls": "http://0.0.0.0:2389", "advertise-client-urls": "http://192.0.2.12:2389"}
 KNOW = {"cluster_deployment.etcd_client.server_addrs": '["192.0.2.11:2379", "192.0.2.12:2389"]'}
 KNOW_NEW = {"cluster_deployment.etcd_client.server_addrs": '["192.0.2.11:2379", "192.0.2.12:2379", "192.0.2.12:23891"]'}
-# The proxy's own port is that one, by chance.
+# The proxy's own port happens to equal the member's former port.
 PROXIED = {"cluster_deployment.etcd_client.server_addrs": '["127.0.0.2:2389",]', "asks": '192.0.2.11:2379","192.0.2.12:2389",'}
 PROXIED_NEW = {**PROXIED, "asks": '192.0.2.11:2379","192.0.2.12:2379",'}
 
@@ -292,15 +292,15 @@ PROXIED_NEW = {**PROXIED, "asks": '192.0.2.11:2379","192.0.2.12:2379",'}
         pytest.param(NEW, {"db1": PROXIED_NEW, "db2": PROXIED_NEW, "db3": KNOW_NEW}, (0, ""), id="no proxy does any more"),
     ],
 )
-def test_a_member_keeps_its_former_ports_for_those_who_know_no_other(member: dict[str, str], nodes: dict[str, dict[str, str]], former: tuple[int, str]) -> None:
-    """Breaks when a changed port of a member cuts data nodes off from etcd, or when the former one is never closed."""
-    runs = {host: {"horaedb": of_node, "horaedb-meta-proxy": of_node} for host, of_node in nodes.items()}
-    found = with_former_places(good(), {**runs, "meta2": {"horaemeta": member}}).members[1]
-    assert (found.former_http_port, found.former_client_url) == former
+def test_a_member_keeps_its_former_ports_while_they_may_be_used(member: dict[str, str], nodes: dict[str, dict[str, str]], former: tuple[int, str]) -> None:
+    """Changing a member's port must not cut data nodes off from etcd, and the former port must be closed eventually."""
+    runs = {host: {"horaedb": settings, "horaedb-meta-proxy": settings} for host, settings in nodes.items()}
+    updated_member = with_former_places(good(), {**runs, "meta2": {"horaemeta": member}}).members[1]
+    assert (updated_member.former_http_port, updated_member.former_client_url) == former
 
 
-def test_whose_data_lie_there_is_read_from_the_head_of_the_log(tmp_path: pathlib.Path) -> None:
-    """As etcd 3.4 wrote it. What can't be read is nobody's."""
+def test_the_member_id_is_read_from_the_head_of_etcds_wal(tmp_path: pathlib.Path) -> None:
+    """The bytes are as etcd 3.4 wrote them. An unreadable log gives the id 0."""
     head = "0400000000000084 08041000 00000000 2000000000000000 080110ca99f5830d 1a16 08e98b92ddfefaa3effc01 1082d2c2f6f7cfa7dcd101"
     log = tmp_path / "wal" / "0000000000000000-0000000000000000.wal"
     log.parent.mkdir()
@@ -313,6 +313,6 @@ def test_whose_data_lie_there_is_read_from_the_head_of_the_log(tmp_path: pathlib
 
 
 def test_directories_of_running_daemons_are_normalised() -> None:
-    """Breaks when a daemon that was started with a slash at the end of its directory seems to have moved."""
+    """Otherwise a daemon that was started with a trailing slash in its directory seems to have moved."""
     lines = ['runs horaemeta data-dir="/var/lib//horaemeta/"', "runs horaemeta log_dir=/var/log/./horaemeta", 'runs horaemeta storage-root-path="/a/"']
     assert runs_of("\n".join(lines)) == {"horaemeta": {"data-dir": "/var/lib/horaemeta", "log_dir": "/var/log/horaemeta", "storage-root-path": "/a/"}}

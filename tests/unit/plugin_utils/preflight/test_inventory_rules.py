@@ -1,4 +1,4 @@
-"""Names that look like ours: each misspelt one is told with what it should be, and nobody else's is touched."""
+"""Misspelt variables and groups get a finding with the correct name, and unrelated names are ignored."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ GROUPS = {"all": ["m1", "d1", "x"], "horaemeta": ["m1"], "horaedb": ["d1"]}
 
 
 def of_variables(*names: str) -> list[tuple[str, str]]:
-    found = inventory_rules.problems({"d1": names}, GROUPS, CLUSTER)
-    assert {finding.rule for finding in found} <= {"inventory.variable"}
-    return [(finding.what, finding.change) for finding in found]
+    findings = inventory_rules.problems({"d1": names}, GROUPS, CLUSTER)
+    assert {finding.rule for finding in findings} <= {"inventory.variable"}
+    return [(finding.what, finding.change) for finding in findings]
 
 
 @pytest.mark.parametrize(
@@ -37,46 +37,46 @@ def of_variables(*names: str) -> list[tuple[str, str]]:
         ("Horaemeta_Address", "horaemeta_address"),
     ],
 )
-def test_a_misspelt_variable_is_told_with_the_nearest_one(name: str, meant: str | None) -> None:
+def test_a_misspelt_variable_gets_the_nearest_name_as_a_suggestion(name: str, meant: str | None) -> None:
     [(what, change)] = of_variables(name)
     assert name in what
     assert change.startswith("Did you mean %s?" % meant if meant else "Did you mean horaedb_")
 
 
-def test_a_variable_of_ones_own_is_told_which_names_are_free() -> None:
+def test_a_custom_variable_with_a_reserved_prefix_gets_no_suggestion() -> None:
     [(_what, change)] = of_variables("horaedb_zzzzzzzzzzzzzzzzz")
     assert "horaedb_" in change and "Did you mean" not in change
 
 
 @pytest.mark.parametrize("name", ["horae", "my_horaedb_port", "hostname", "monitoring_horaedb", "horaedb_result", "site_name", "mysql_port", "HORAE_TEST", "shards"])
-def test_others_variables_are_left_alone(name: str) -> None:
+def test_unrelated_variables_are_ignored(name: str) -> None:
     assert of_variables(name) == []
 
 
-def test_every_variable_of_ours_is_known() -> None:
+def test_every_variable_of_the_collection_is_accepted() -> None:
     assert of_variables(*inventory_rules.known()) == []
 
 
 @pytest.mark.parametrize("letters", ["exchanged", "lost"])
-def test_every_small_mistake_is_seen(letters: str) -> None:
-    """Breaks when ALIKE is set so high that a mistake in the part before the first underscore passes."""
-    known, missed = inventory_rules.known(), []
-    for name in sorted(known):
-        for at in range(1, len(name) - 1):
-            wrong = name[:at] + (name[at + 1] + name[at] + name[at + 2 :] if letters == "exchanged" else name[at + 1 :])
-            # One with our prefix is told of however little it is like another.
-            if not wrong.startswith(inventory_rules.PREFIXES) and wrong not in known and not of_variables(wrong):
-                missed.append(wrong)
+def test_every_swapped_or_missing_letter_is_detected(letters: str) -> None:
+    """If ALIKE is too high, a typo before the first underscore goes unnoticed."""
+    known_names, missed = inventory_rules.known(), []
+    for name in sorted(known_names):
+        for index in range(1, len(name) - 1):
+            misspelt = name[:index] + (name[index + 1] + name[index] + name[index + 2 :] if letters == "exchanged" else name[index + 1 :])
+            # An unknown name with one of the collection's prefixes is always reported, even if it resembles no known name.
+            if not misspelt.startswith(inventory_rules.PREFIXES) and misspelt not in known_names and not of_variables(misspelt):
+                missed.append(misspelt)
     assert missed == []
 
 
-def test_hosts_with_one_mistake_are_one_finding() -> None:
+def test_hosts_with_the_same_typo_share_one_finding() -> None:
     [finding] = inventory_rules.problems({"d1": ["horaedb_porst"], "d2": ["horaedb_porst", "x"], "d3": []}, GROUPS, CLUSTER)
     assert finding.hosts == ("d1", "d2")
 
 
 @pytest.mark.parametrize("name", ["horeadb", "horaedbs", "HoraeDB", "horae_db", "horaemetas", "horae_meta", "horadb"])
-def test_a_misspelt_group_is_told_with_its_hosts(name: str) -> None:
+def test_a_misspelt_group_is_reported_with_its_hosts(name: str) -> None:
     [finding] = inventory_rules.problems({}, {**GROUPS, name: ["x", "d1"]}, CLUSTER)
     assert (finding.rule, finding.hosts) == ("inventory.group", ("x",))
     assert "Did you mean horae" in finding.change and "_group=%s" % name in finding.change
@@ -86,24 +86,24 @@ def test_a_misspelt_group_is_told_with_its_hosts(name: str) -> None:
     ("name", "members"),
     [
         ("horaedb_cluster", ["m1", "d1"]),
-        ("horaedbs", ["d1"]),  # another name for hosts that are there
+        ("horaedbs", ["d1"]),  # another group for hosts that are already in the cluster
         ("horaedb_2", ["x"]),  # another cluster
         ("databases", ["x"]),
         ("horaedb_spare", ["x"]),
         ("horeadb", []),
     ],
 )
-def test_others_groups_are_left_alone(name: str, members: list[str]) -> None:
+def test_unrelated_groups_are_ignored(name: str, members: list[str]) -> None:
     assert inventory_rules.problems({}, {**GROUPS, name: members}, CLUSTER) == []
 
 
-def test_a_group_that_the_inventory_names_otherwise() -> None:
+def test_the_default_group_name_is_ignored_if_custom_groups_are_set() -> None:
     groups = {"tsdb_meta": ["m1"], "tsdb": ["d1"], "horaedb": ["x"]}
     assert inventory_rules.problems({}, groups, {"horaemeta": "tsdb_meta", "horaedb": "tsdb"}) == []
 
 
 @pytest.mark.parametrize(("name", "refused"), [("linear", 0), ("ansible.builtin.linear", 0), ("debug", 0), ("mitogen_linear", 0), ("free", 1), ("host_pinned", 1)])
-def test_strategies(name: str, refused: int) -> None:
+def test_the_free_and_host_pinned_strategies_are_refused(name: str, refused: int) -> None:
     assert [finding.rule for finding in run_rules.strategy(name)] == ["run.strategy"] * refused
 
 
@@ -111,40 +111,40 @@ def test_strategies(name: str, refused: int) -> None:
     ("voting", "forks", "refused"),
     [(0, 1, 1), (0, 2, 0), (1, 1, 0), (3, 1, 0)],
 )
-def test_forks(voting: int, forks: int, refused: int) -> None:
-    """Breaks when members that wait for each other are started one after the other, or a living cluster is refused for nothing."""
+def test_too_few_forks_to_start_a_quorum_are_refused(voting: int, forks: int, refused: int) -> None:
+    """Members that wait for each other can't be started one after the other. A running cluster needs no extra forks."""
     members = tuple(MemberSeen("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
-    found = run_rules.forks(good(), Observation(members=members, nodes=()), forks)
-    assert [finding.rule for finding in found] == ["run.forks"] * refused
-    assert not found or "2 members have to be started at once" in found[0].what
+    findings = run_rules.forks(good(), Observation(members=members, nodes=()), forks)
+    assert [finding.rule for finding in findings] == ["run.forks"] * refused
+    assert not findings or "2 members have to be started at once" in findings[0].what
 
 
 @pytest.mark.parametrize(("voting", "refused"), [(0, 0), (1, 0), (2, 1), (3, 1)])
 def test_a_restore_needs_a_lost_quorum(voting: int, refused: int) -> None:
-    """Breaks when everything since the snapshot is thrown away of a cluster that works, or is between two leaders."""
+    """A restore would discard all changes since the snapshot in a cluster that works, or is only between two leaders."""
     members = tuple(MemberSeen("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
-    found = run_rules.restore(good(), Observation(members=members, nodes=()), ["meta1", "meta2", "meta3"])
-    assert [finding.rule for finding in found] == ["run.restore"] * refused
-    assert not found or "%d of 3 members" % voting in found[0].what
+    findings = run_rules.restore(good(), Observation(members=members, nodes=()), ["meta1", "meta2", "meta3"])
+    assert [finding.rule for finding in findings] == ["run.restore"] * refused
+    assert not findings or "%d of 3 members" % voting in findings[0].what
 
 
-def test_a_restore_waits_for_nobody_who_is_left_out() -> None:
-    """Breaks when a dead member's host is left out as the message about it says, and the others then wait for a quorum that it is part of."""
-    [found] = run_rules.restore(good(), Observation((), ()), ["meta2", "meta3", "db1"])
-    assert found.hosts == ("meta1",) and "Remove them from the group" in found.change
+def test_a_restore_that_excludes_a_member_is_refused() -> None:
+    """Otherwise the remaining members would wait for a quorum that includes the excluded dead member."""
+    [finding] = run_rules.restore(good(), Observation((), ()), ["meta2", "meta3", "db1"])
+    assert finding.hosts == ("meta1",) and "Remove them from the group" in finding.change
 
 
 def test_a_value_that_ansible_has_cut_off_is_refused() -> None:
-    """Breaks when a data node is stopped for a command that then runs without its arguments."""
-    # As Ansible names facts, and some operators their variables.
+    """Otherwise a data node would be stopped for a command that then runs without its arguments."""
+    # Names like these are legitimate: Ansible uses them for facts, and some operators for variables.
     assert inventory_rules.problems({"d1": ["ansible_eth0.100", "my-var"]}, GROUPS, CLUSTER) == []
-    for rest in ("_raw_params", "--option"):
-        [found] = inventory_rules.problems({"d1": [rest], "m1": [rest]}, GROUPS, CLUSTER)
-        assert (found.rule, found.hosts) == ("inventory.cut-off", ()) and "apt-get --yes upgrade" in found.change
+    for leftover in ("_raw_params", "--option"):
+        [finding] = inventory_rules.problems({"d1": [leftover], "m1": [leftover]}, GROUPS, CLUSTER)
+        assert (finding.rule, finding.hosts) == ("inventory.cut-off", ()) and "apt-get --yes upgrade" in finding.change
 
 
 def inventory_of(folder: pathlib.Path, **files: str) -> InventoryManager:
-    """`files`: name with __ for / and _yml for .yml to text."""
+    """Write an inventory and load it. `files` maps file names to contents; in a name, __ stands for / and _yml for .yml."""
     for name, text in files.items():
         path = folder / name.replace("__", "/").replace("_yml", ".yml").replace("_ini", ".ini")
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -155,17 +155,17 @@ def inventory_of(folder: pathlib.Path, **files: str) -> InventoryManager:
 HOSTS = "horaedb: {hosts: {db1: }}\n"
 
 
-def test_hooks_and_certificates_may_be_in_the_folder_of_the_inventory(tmp_path: pathlib.Path) -> None:
-    """Breaks when the place that release 0.5.0 recommends for hooks is refused."""
+def test_hooks_and_certificates_may_be_in_the_inventory_directory(tmp_path: pathlib.Path) -> None:
+    """Release 0.5.0 recommends this location for hooks."""
     inventory = inventory_of(tmp_path, hosts_yml=HOSTS, hooks__drain_yml="---\n# Drain it.\n\n- name: Drain\n  debug:\n", tls__key="-----BEGIN PRIVATE KEY-----\n")
     assert inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"]) == []
 
 
 def test_an_inventory_file_that_ansible_could_not_read_is_refused(tmp_path: pathlib.Path) -> None:
-    """Breaks when a static cluster is created without the hosts of that file."""
+    """Otherwise a static cluster would be created without the hosts of that file."""
     inventory = inventory_of(tmp_path, hosts_yml=HOSTS, more__good_yml=HOSTS, more__bad_ini="[horaedb]\ndb4 ansible_host=192.0.2.24 ; new\n")
-    [found] = inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"])
-    assert found.rule == "inventory.unread" and str(tmp_path / "more" / "bad.ini") in found.what
+    [finding] = inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"])
+    assert finding.rule == "inventory.unread" and str(tmp_path / "more" / "bad.ini") in finding.what
 
 
 @pytest.mark.parametrize(
@@ -178,10 +178,10 @@ def test_an_inventory_file_that_ansible_could_not_read_is_refused(tmp_path: path
     ],
 )
 def test_the_encoding_of_an_unread_file_is_named(tmp_path: pathlib.Path, text: str, encoding: str, word: str) -> None:
-    """Breaks when the address of the first host is lost, because the mark became part of its name."""
+    """A byte order mark becomes part of the first host's name, so the host loses its address."""
     (tmp_path / ("hosts.ini" if text.startswith(("[", "db1")) else "hosts.yml")).write_text(text, encoding=encoding)
-    [found] = inventory_rules.unread_file(inventory_of(tmp_path))
-    assert word in found.change
+    [finding] = inventory_rules.unread_file(inventory_of(tmp_path))
+    assert word in finding.change
 
 
 def test_a_relative_path_and_a_list_of_hosts_are_read(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -190,7 +190,7 @@ def test_a_relative_path_and_a_list_of_hosts_are_read(tmp_path: pathlib.Path, mo
     assert inventory_rules.unread_file(InventoryManager(DataLoader(), ["./hosts.yml", "db1,db2"])) == []
 
 
-def test_a_comment_behind_a_byte_order_mark_is_harmless(tmp_path: pathlib.Path) -> None:
+def test_a_comment_after_a_byte_order_mark_is_harmless(tmp_path: pathlib.Path) -> None:
     assert inventory_rules.unread_file(inventory_of(tmp_path, hosts_ini="\ufeff# ours\n[horaedb]\ndb1\n")) == []
 
 
@@ -209,8 +209,8 @@ def test_a_comment_behind_a_byte_order_mark_is_harmless(tmp_path: pathlib.Path) 
     ],
 )
 def test_variables_that_ansible_ignores_are_refused(tmp_path: pathlib.Path, files: dict[str, str], refused: list[str]) -> None:
-    """Breaks when a variable is reported as missing, and the operator sees it in a file. Files without variables of ours are left alone."""
+    """Otherwise a variable is reported as missing although the operator sees it in a file. Files without the collection's variables are accepted."""
     inventory = inventory_of(tmp_path, hosts_yml=HOSTS + "others: {hosts: {x: }}\n", **files)
-    found = inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"])
-    assert [finding.rule for finding in found] == ["inventory.hidden"] * len(refused)
-    assert all(name in finding.what for name, finding in zip(refused, found))
+    findings = inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"])
+    assert [finding.rule for finding in findings] == ["inventory.hidden"] * len(refused)
+    assert all(name in finding.what for name, finding in zip(refused, findings))

@@ -1,4 +1,4 @@
-"""The inventory against a living cluster and the hosts' disks: exactly these rules, hosts and words."""
+"""Compare the inventory with a running cluster and the hosts' disks. Each case expects specific rules, hosts and words."""
 
 from __future__ import annotations
 
@@ -23,38 +23,38 @@ from tests.unit.plugin_utils.preflight.live_cases import ACCEPTED, CASES, RUNS, 
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_refused(case: LiveCase) -> None:
-    found = case.judged()
-    check(found, case.found, case.words)
-    # The only one that is said and not refused.
-    assert errors(found) == [one for one in found if one.rule != running_rules.left_behind.id]
+def test_a_conflict_with_the_cluster_gets_the_expected_findings(case: LiveCase) -> None:
+    findings = case.judged()
+    check(findings, case.found, case.words)
+    # left_behind is the only warning among these rules.
+    assert errors(findings) == [finding for finding in findings if finding.rule != running_rules.left_behind.id]
 
 
 @pytest.mark.parametrize("case", ACCEPTED, ids=str)
-def test_accepted(case: LiveCase) -> None:
+def test_an_inventory_compatible_with_the_cluster_has_no_findings(case: LiveCase) -> None:
     assert [finding.sentence() for finding in case.judged()] == []
 
 
-def test_another_kind_of_storage_is_nothing_that_a_move_can_do() -> None:
-    """Breaks when an operator is sent to move.yml, which refuses it with the same words."""
-    case = next(one for one in CASES if {"live.data-place", "live.topology-type"} <= set(one.found))
-    [said] = [finding.sentence() for finding in case.judged() if finding.rule == running_rules.data_place.id]
-    assert "needs a new cluster" in said and "horaedb.cluster.move" not in said
+def test_changing_the_storage_type_requires_a_new_cluster() -> None:
+    """The message must not recommend move.yml, which refuses the change with the same message."""
+    case = next(candidate for candidate in CASES if {"live.data-place", "live.topology-type"} <= set(candidate.found))
+    [message] = [finding.sentence() for finding in case.judged() if finding.rule == running_rules.data_place.id]
+    assert "needs a new cluster" in message and "horaedb.cluster.move" not in message
 
 
-def test_a_cluster_that_is_down_starts_without_the_member_that_lost_its_disk() -> None:
-    """Breaks when what an operator is told to type is refused: the start without it, or the replacement after that."""
+def test_a_stopped_cluster_starts_without_the_member_that_lost_its_disk() -> None:
+    """Both recommended steps must be accepted: the start without the member, and its replacement afterwards."""
     [case] = [case for case in CASES if case.name.startswith("one member empty under one node")]
-    there = {host: one for host, one in case.states.items() if host != "meta3"}
+    remaining = {host: host_state for host, host_state in case.states.items() if host != "meta3"}
     topology = good()
     down = case.see(living())
-    assert model_rules.findings(registry.RUNNING, topology, down, there) == []
-    assert run_rules.limit(topology, there) == [] and away(topology, ["meta1", "meta2", "meta3"], list(there)) == ["meta3"]
-    found = model_rules.findings(registry.RUNNING, topology, living(), case.states)
-    assert [one.rule for one in found] == ["live.member-empty"] and expected(found, topology, living(), ["meta3"]) == []
+    assert model_rules.findings(registry.RUNNING, topology, down, remaining) == []
+    assert run_rules.limit(topology, remaining) == [] and away(topology, ["meta1", "meta2", "meta3"], list(remaining)) == ["meta3"]
+    findings = model_rules.findings(registry.RUNNING, topology, living(), case.states)
+    assert [host_state.rule for host_state in findings] == ["live.member-empty"] and expected(findings, topology, living(), ["meta3"]) == []
 
 
-def test_the_same_is_found_in_an_observation_that_came_through_json() -> None:
+def test_findings_are_unchanged_after_a_json_round_trip_of_the_observation() -> None:
     for case in CASES:
 
         def travelled(seen: Observation, see: Callable[[Observation], Observation] = case.see) -> Observation:
@@ -64,45 +64,45 @@ def test_the_same_is_found_in_an_observation_that_came_through_json() -> None:
 
 
 def test_both_daemons_on_one_host_are_not_two_machines() -> None:
-    """One inventory name in both groups has one state; nothing about it is said twice."""
-    one = {"one": {"ansible_host": "192.0.2.10"}}
-    built = Case("standalone", {}, start=(one, one)).built()
+    """A host in both groups has a single state, so nothing is reported twice."""
+    hosts = {"one": {"ansible_host": "192.0.2.10"}}
+    built = Case("standalone", {}, start=(hosts, hosts)).built()
     down = Observation((), ())
     assert model_rules.findings(registry.RUNNING, built.topology, down, {"one": state("one", member_holds=False)}) == []
     lost = model_rules.findings(registry.RUNNING, built.topology, down, {"one": state("one", member_holds=False, node_holds=True)})
     check(lost, {"data.members-empty": {"one"}}, ["one"])
 
 
-def test_a_port_that_the_other_daemon_of_the_host_still_has_is_not_given_away() -> None:
-    """Breaks when HoraeMeta, which is restarted first, finds its new port taken; a port that both keep is nothing to refuse."""
-    one, runs = {"one": {"ansible_host": "192.0.2.10"}}, {**RUNS["meta1"], **RUNS["db1"]}
+def test_a_port_still_used_by_the_other_daemon_is_refused() -> None:
+    """HoraeMeta is restarted first and would find its new port in use. Unchanged ports get no finding."""
+    hosts, runs = {"one": {"ansible_host": "192.0.2.10"}}, {**RUNS["meta1"], **RUNS["db1"]}
     changes = {"one": {"horaemeta_http_port": 5440, "horaedb_http_port": 5441}}
-    built = Case("standalone", {}, start=(one, one), members=changes, nodes=changes).built()
-    found = running_rules.taken_port(built.topology, living(), {"one": state("one", runs=runs)})
-    check(found, {"live.ports": {"one"}}, ["horaemeta_http_port is 5440", "Change horaedb_http_port first"])
-    assert len(found) == 1
+    built = Case("standalone", {}, start=(hosts, hosts), members=changes, nodes=changes).built()
+    findings = running_rules.taken_port(built.topology, living(), {"one": state("one", runs=runs)})
+    check(findings, {"live.ports": {"one"}}, ["horaemeta_http_port is 5440", "Change horaedb_http_port first"])
+    assert len(findings) == 1
 
 
 @pytest.mark.parametrize(("by_hand", "run_hosts", "ended"), [(False, ["db1", "db2"], ["db1", "db2"]), (True, ["db1", "db2"], ["db1"]), (True, ["db2"], ["db2"])])
-def test_what_somebody_works_on_is_ended_by_nobody_else(by_hand: bool, run_hosts: list[str], ended: list[str]) -> None:
-    """Breaks when move.yml or a nightly backup starts a data node whose disk is being exchanged, or when a run that died can't be typed again."""
-    seen = cluster(downtimes={"db2": Downtime("2026-11-24T10:00:00Z", "ann", by_hand)})(living())
-    assert may_end(good(), seen, run_hosts, run_hosts) == ended
+def test_a_manual_downtime_ends_only_in_a_run_for_that_node(by_hand: bool, run_hosts: list[str], ended: list[str]) -> None:
+    """move.yml or a nightly backup must not start a data node whose disk is being replaced. An interrupted run must still be repeatable."""
+    observation = cluster(downtimes={"db2": Downtime("2026-11-24T10:00:00Z", "ann", by_hand)})(living())
+    assert may_end(good(), observation, run_hosts, run_hosts) == ended
 
 
-def test_an_empty_directory_under_a_member_that_answers_is_looked_at_again() -> None:
-    """Breaks when a member that a dead run's module started between the two looks is taken for one that lost its disk; or one that is gone for it."""
+def test_an_empty_directory_of_a_healthy_member_is_checked_again() -> None:
+    """An interrupted run may start a member between the host check and the cluster check. That member hasn't lost its disk."""
     [case] = [case for case in CASES if case.name == "a living cluster's member lost its disk"]
-    found = case.judged()
-    seen = case.see(living())
-    assert [finding.hosts for finding in overtaken(found, seen)] == [("meta2",)]
-    gone = replace(seen, members=tuple(replace(member, etcd_healthy=member.host != "meta2") for member in seen.members))
-    assert overtaken(found, gone) == []
-    assert overtaken([replace(finding, rule="live.member-added") for finding in found], seen) == []
+    findings = case.judged()
+    observation = case.see(living())
+    assert [finding.hosts for finding in overtaken(findings, observation)] == [("meta2",)]
+    member_down = replace(observation, members=tuple(replace(member, etcd_healthy=member.host != "meta2") for member in observation.members))
+    assert overtaken(findings, member_down) == []
+    assert overtaken([replace(finding, rule="live.member-added") for finding in findings], observation) == []
 
 
-def test_only_a_member_that_was_left_out_is_not_waited_for() -> None:
-    """Breaks when a data node is taken out alone while a member is missing, or when a dead host can't be left out of a run."""
+def test_only_excluded_members_that_are_down_are_not_waited_for() -> None:
+    """A run must be able to exclude a dead host. A run on a single data node must not take it out of service while a member is missing."""
     topology = good()
     assert away(topology, ["meta2", "db3"], ["meta1", "meta3", "db1", "db2"]) == ["meta2"]
     assert away(topology, ["meta2"], ["db2"]) == []
@@ -117,24 +117,24 @@ NO_RECORD = cluster(record=None)
     ("see", "hosts", "starts_over"),
     [
         (NO_RECORD, UNVERIFIED, True),
-        # Without a quorum nobody can read the record: etcd's files decide.
+        # Without a quorum the record can't be read, so etcd's files decide.
         (silent, UNVERIFIED, True),
         (cluster(), UNVERIFIED, False),
         (cluster(record=None, record_errors=("unreadable",)), UNVERIFIED, False),
         (NO_RECORD, states(node_holds=False), False),
         (NO_RECORD, {**UNVERIFIED, "meta3": state("meta3")}, False),
-        # An empty HoraeMeta over the data of an earlier one.
+        # HoraeMeta is empty, but a data node has data from an earlier cluster.
         (NO_RECORD, {**UNVERIFIED, "db1": state("db1")}, False),
         (NO_RECORD, {host: one for host, one in UNVERIFIED.items() if host != "db3"}, False),
     ],
 )
-def test_only_a_cluster_that_was_never_in_use_is_made_again(see: Callable[[Observation], Observation], hosts: States, starts_over: bool) -> None:
-    """Breaks when a wrong address of a first deployment can't be corrected, or when a cluster in use loses its metadata."""
+def test_only_a_cluster_that_was_never_in_use_is_recreated(see: Callable[[Observation], Observation], hosts: States, starts_over: bool) -> None:
+    """A wrong address in a first deployment must be correctable, but a cluster in use must never lose its metadata."""
     changed = Case("address", {}, members={"meta1": {"horaemeta_address": "192.0.2.99"}}).built().topology
     unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore")
     args = {**{name: {} for name in unused}, "deploy": True, "start_over": True}
-    judged = cluster_check.judge(changed, see(living()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
-    assert bool(judged.returned["start_over"]) is starts_over
-    assert ("live.member-address" in [finding.rule for finding in judged.findings]) is not starts_over
+    verdict = cluster_check.judge(changed, see(living()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
+    assert bool(verdict.returned["start_over"]) is starts_over
+    assert ("live.member-address" in [finding.rule for finding in verdict.findings]) is not starts_over
     if starts_over:
-        assert judged.returned["start_over"]["meta1"] == ["/var/lib/horaedb-shard-keeper", "/var/lib/horaemeta"]
+        assert verdict.returned["start_over"]["meta1"] == ["/var/lib/horaedb-shard-keeper", "/var/lib/horaemeta"]

@@ -1,4 +1,4 @@
-"""Values as YAML, INI files and `-e` make them: each has the right result, or a finding with the name of its variable."""
+"""Values from YAML, INI files and `-e`: each is either usable or gets a finding that names its variable."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ODD = (
     *(float("nan"), float("inf"), -1, 0, 1.5, 10**30, True, 202410, datetime.date(2024, 10, 1)),
     *(["a"], [None], {"a": None}, {"a": "b\n"}, {"a": float("nan")}, {"a": [{"b": None}]}),
 )
-# Whether a value that passed is what the roles need, after their filter.
+# For each type: whether the roles can use an accepted value after applying their filter.
 PASSED = {
     "int": lambda value: 0 <= int(value) < 2**31,
     "float": lambda value: 0 <= float(value) < 2**31,
@@ -40,12 +40,12 @@ def findings(name: str, value: Any) -> list[str]:
 
 
 @pytest.mark.parametrize("name", OPTIONS)
-def test_every_odd_value_is_right_or_refused(name: str) -> None:
-    """Breaks when a check raises, or accepts a value that fails later on a host."""
+def test_every_odd_value_is_usable_or_refused(name: str) -> None:
+    """A check must not raise an exception, or accept a value that fails later on a host."""
     for value in ODD:
-        found = findings(name, value)
-        assert all(name in what for what in found), found
-        if not found and value is not None:
+        messages = findings(name, value)
+        assert all(name in what for what in messages), messages
+        if not messages and value is not None:
             assert PASSED.get(OPTIONS[name]["type"], lambda passed: isinstance(passed, (str, int)))(value), value
 
 
@@ -110,22 +110,22 @@ def test_a_finding_contains_no_secret(name: str, value: Any) -> None:
 
 @pytest.mark.parametrize("name", ROLE)
 def test_ansible_accepts_what_the_check_accepts(name: str) -> None:
-    """Breaks when Ansible's validation of the role refuses a value on the second host, after the first one was restarted."""
+    """Otherwise Ansible's role validation could refuse a value on the second host, after the first host was restarted."""
     accepted = [value for value in ODD if not findings(name, value)]
     spec = {name: {key: value for key, value in OPTIONS[name].items() if key in ("type", "default", "elements")}}
     assert {str(value): errors for value in accepted if (errors := ArgumentSpecValidator(spec).validate({name: value}).error_messages)} == {}
 
 
 def test_no_rule_raises_on_odd_values() -> None:
-    """Breaks when an exception replaces the findings about all other variables."""
-    chance = random.Random(1)
+    """An exception would hide the findings about all other variables."""
+    rng = random.Random(1)
     for _round in range(100):
-        changes = {name: chance.choice(ODD) for name in chance.sample(sorted(ROLE), 3)}
+        changes = {name: rng.choice(ODD) for name in rng.sample(sorted(ROLE), 3)}
         members = with_defaults({"m1": {"ansible_host": "192.0.2.1"}}, {"*": changes}, MEMBER_ROLES)
         nodes = with_defaults({"d1": {"ansible_host": "192.0.2.2"}}, {"*": changes}, NODE_ROLES)
         built = build(members, nodes)
-        found = built.unreadable or model_rules.findings(model_rules.TOPOLOGY, built.topology)
-        settings_rules.problems(built, members, nodes, built.explained(found))
+        model_findings = built.unreadable or model_rules.findings(model_rules.TOPOLOGY, built.topology)
+        settings_rules.problems(built, members, nodes, built.explained(model_findings))
 
 
 @pytest.mark.parametrize(("name", "value"), [("horaemeta_snapshot_keep", 0), ("horaedb_install_method", "Docker")])

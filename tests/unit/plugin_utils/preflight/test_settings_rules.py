@@ -1,4 +1,4 @@
-"""The table of wrong settings, and what holds for all of them."""
+"""Checks of the daemons' settings, based on the table in wrong_settings.py."""
 
 from __future__ import annotations
 
@@ -19,25 +19,25 @@ by_name = pytest.mark.parametrize(("side", "variables", "expected"), [case[1:] f
 
 @by_name
 def test_each_wrong_setting_is_found(side: str, variables: dict[str, Any], expected: list[tuple[str, str]]) -> None:
-    """The last word of a finding is the variable to change. No finding has a secret."""
-    found = of(side, variables)
-    assert [(finding.rule, finding.change.rstrip(".").rpartition(" ")[2]) for finding in found] == expected
-    assert "canary" not in str(found) and "12345678" not in str(found)
+    """The last word of a finding is the variable to change. No finding contains a secret."""
+    findings = of(side, variables)
+    assert [(finding.rule, finding.change.rstrip(".").rpartition(" ")[2]) for finding in findings] == expected
+    assert "canary" not in str(findings) and "12345678" not in str(findings)
 
 
-def test_every_rule_is_broken_and_only_warnings_are_warnings() -> None:
-    found = [finding for case in CASES for finding in of(case[1], case[2])]
-    mine = {rule.id: rule.severity for rule in registry.SETTINGS}
-    assert {finding.rule for finding in found} >= set(mine)
-    assert {finding.rule for finding in found if finding.severity == WARNING} == {name for name, severity in mine.items() if severity == WARNING}
-    assert {finding.severity for finding in found} == {WARNING, ERROR}
+def test_every_settings_rule_is_triggered_with_its_declared_severity() -> None:
+    findings = [finding for case in CASES for finding in of(case[1], case[2])]
+    severities = {rule.id: rule.severity for rule in registry.SETTINGS}
+    assert {finding.rule for finding in findings} >= set(severities)
+    assert {finding.rule for finding in findings if finding.severity == WARNING} == {name for name, severity in severities.items() if severity == WARNING}
+    assert {finding.severity for finding in findings} == {WARNING, ERROR}
 
 
 @pytest.mark.parametrize("daemon", ["horaedb", "horaemeta"])
-def test_every_wrong_key_of_upstream_is_in_the_table(daemon: str) -> None:
+def test_every_wrong_key_in_the_schema_has_a_test_case(daemon: str) -> None:
     messages = " ".join(finding.what for case in CASES for finding in of(case[1], case[2]))
     schema = load(daemon, "2.1.0")
-    assert [key for key, one in {**schema.wrong, **schema.wrong_environment}.items() if one["text"] not in messages] == []
+    assert [key for key, entry in {**schema.wrong, **schema.wrong_environment}.items() if entry["text"] not in messages] == []
 
 
 @pytest.mark.parametrize(
@@ -54,26 +54,26 @@ def test_every_wrong_key_of_upstream_is_in_the_table(daemon: str) -> None:
         "default-http-port",
     ],
 )
-def test_every_wrong_key_that_upstream_is_known_for_is_in_the_data(key: str) -> None:
-    patterns = {pattern: one for daemon in ("horaedb", "horaemeta") for pattern, one in load(daemon, "2.1.0").wrong.items()}
-    [said] = [one for pattern, one in patterns.items() if fnmatch.fnmatchcase(key, pattern)]
-    assert "use" not in said or any(said["use"] in load(daemon, "2.1.0").paths for daemon in ("horaedb", "horaemeta"))
+def test_the_schema_lists_the_known_wrong_keys_from_upstream(key: str) -> None:
+    patterns = {pattern: entry for daemon in ("horaedb", "horaemeta") for pattern, entry in load(daemon, "2.1.0").wrong.items()}
+    [match] = [entry for pattern, entry in patterns.items() if fnmatch.fnmatchcase(key, pattern)]
+    assert "use" not in match or any(match["use"] in load(daemon, "2.1.0").paths for daemon in ("horaedb", "horaemeta"))
 
 
-def test_one_finding_for_the_hosts_that_have_the_same_mistake() -> None:
-    found = judged(nodes={"db1": {"horaedb_settings": {"a": 1}}, "db3": {"horaedb_settings": {"a": 1}}})
-    assert [finding.hosts for finding in found] == [("db1", "db3")]
+def test_hosts_with_the_same_mistake_share_one_finding() -> None:
+    findings = judged(nodes={"db1": {"horaedb_settings": {"a": 1}}, "db3": {"horaedb_settings": {"a": 1}}})
+    assert [finding.hosts for finding in findings] == [("db1", "db3")]
 
 
-def test_all_mistakes_of_all_hosts_at_once() -> None:
-    found = judged(
+def test_all_mistakes_of_all_hosts_are_reported_together() -> None:
+    findings = judged(
         members={"meta2": {"horaemeta_settings": {"lease_sec": 1}}},
         nodes={
             "db1": {"horaedb_settings": {"node": {"zon": "a"}}, "horaedb_environment": {"ETCD_ADDR": "x"}},
             "db2": {"horaedb_data_dir": "/tmp/x"},
         },
     )
-    assert sorted((finding.rule, finding.hosts) for finding in found) == [
+    assert sorted((finding.rule, finding.hosts) for finding in findings) == [
         ("environment.unknown", ("db1",)),
         ("paths.temporary", ("db2",)),
         ("settings.unknown", ("db1",)),
@@ -98,7 +98,7 @@ def test_all_mistakes_of_all_hosts_at_once() -> None:
         ({"horaedb_settings": {"cluster_deployment": {"etcd_client": {"root_path": "horaedb"}}}}, "names.root"),
     ],
 )
-def test_what_the_model_refuses_already_is_said_once(variables: dict[str, Any], rule: str) -> None:
+def test_a_value_that_the_model_refuses_triggers_only_one_rule(variables: dict[str, Any], rule: str) -> None:
     assert {finding.rule for finding in of("db", variables)} == {rule}
 
 
@@ -129,7 +129,7 @@ def test_what_the_model_refuses_already_is_said_once(variables: dict[str, Any], 
         {"horaedb_settings": {"server": {"remote_client": {"channel_keep_alive_interval": "10m"}}}},
     ],
 )
-def test_what_is_right_has_no_finding(variables: dict[str, Any]) -> None:
+def test_valid_settings_have_no_findings(variables: dict[str, Any]) -> None:
     assert [finding.sentence() for finding in of("db", variables)] == []
 
 

@@ -1,4 +1,4 @@
-"""Whose the storage is: every rule broken on its own account, and what must be let through."""
+"""Ownership of remote storage: the cases that each rule refuses, and the cases that must be accepted."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ NEW = {**states(*MEMBERS, member_holds=False), **states(*NODES, node_holds=False
 
 
 def looked(seen: Any = None, hosts: Any = None, taken: str = "", **found: Any) -> StorageFacts:
-    """A cluster of which nothing is there yet, unless `seen` and `hosts` say otherwise; all nodes found the same."""
-    there = silent(living()) if seen is None else seen
-    return StorageFacts(TOPOLOGY, there, NEW if hosts is None else hosts, {host: {**EMPTY, **found} for host in NODES}, taken)
+    """Return the facts of a new cluster, unless `seen` and `hosts` override them. All data nodes report the same result."""
+    observation = silent(living()) if seen is None else seen
+    return StorageFacts(TOPOLOGY, observation, NEW if hosts is None else hosts, {host: {**EMPTY, **found} for host in NODES}, taken)
 
 
 def mark(look: StorageFacts) -> dict[str, Any]:
@@ -46,7 +46,7 @@ TOPICS = ["manifest_data_0", "manifest_meta_0", "wal_data_0", "wal_data_1", "wal
 
 
 def running(endpoint: str = "https://s3.example.com/", prefix: str = "production", kind: str = "S3") -> Any:
-    """What the hosts said of data nodes that run on this store."""
+    """Return the host states of data nodes that run on this store."""
     store = {"type": kind, "endpoint": endpoint, "bucket": "horaedb", "prefix": prefix}
     file = {"analytic.storage.object_store." + key: value for key, value in store.items()}
     file["analytic.wal.kafka.client.boost_brokers"] = '["k:9092"]'
@@ -54,31 +54,35 @@ def running(endpoint: str = "https://s3.example.com/", prefix: str = "production
 
 
 RUNS = running()
-# The hosts of all members were lost, and made anew with their addresses; the data nodes run on.
+# All member hosts were lost and rebuilt with the same addresses. The data nodes are still running.
 REBUILT = {**states(*MEMBERS, member_holds=False), **RUNS}
 REBUILT_ELSEWHERE = {**REBUILT, **running("http://s3.example.org")}
 
 
 def nobody_yet() -> Any:
-    """Members that lead, and no data node has come yet: a role that is used alone."""
-    seen = living()
-    return replace(seen, cluster=replace(seen.cluster, view={}, record=None))
+    """Return members that have a leader but no data node yet, as when a role is used alone."""
+    observation = living()
+    return replace(observation, cluster=replace(observation.cluster, view={}, record=None))
 
 
 def stopped() -> Any:
-    """Members that lead, and their data nodes after stop.yml."""
-    seen = living()
-    return replace(seen, nodes=tuple(replace(node, reachable=False) for node in seen.nodes))
+    """Return members that have a leader, with their data nodes stopped as after stop.yml."""
+    observation = living()
+    return replace(observation, nodes=tuple(replace(node, reachable=False) for node in observation.nodes))
 
 
 def joining(*hosts: str, to_restart: tuple[str, ...] = ()) -> StorageFacts:
-    """A living cluster of dynamic topology, and these data nodes that it doesn't know yet."""
-    new = tuple(replace(TOPOLOGY.nodes[0], host=host, server_addr="192.0.2.%d" % (20 + int(host[2:]))) for host in hosts)
-    seen = living()
-    assert seen.cluster and seen.cluster.record
-    seen = replace(seen, cluster=replace(seen.cluster, record=replace(seen.cluster.record, to_restart=to_restart)))
-    look = looked(seen, RUNS, owner=OURS, holds=True, topics=TOPICS)
-    return replace(look, topology=replace(TOPOLOGY, topology_type="dynamic", nodes=(*TOPOLOGY.nodes, *new)), tried={**look.tried, **dict.fromkeys(hosts, look.tried["db1"])})
+    """Return the facts of a running dynamic cluster that these data nodes are about to join."""
+    new_nodes = tuple(replace(TOPOLOGY.nodes[0], host=host, server_addr="192.0.2.%d" % (20 + int(host[2:]))) for host in hosts)
+    observation = living()
+    assert observation.cluster and observation.cluster.record
+    observation = replace(observation, cluster=replace(observation.cluster, record=replace(observation.cluster.record, to_restart=to_restart)))
+    facts = looked(observation, RUNS, owner=OURS, holds=True, topics=TOPICS)
+    return replace(
+        facts,
+        topology=replace(TOPOLOGY, topology_type="dynamic", nodes=(*TOPOLOGY.nodes, *new_nodes)),
+        tried={**facts.tried, **dict.fromkeys(hosts, facts.tried["db1"])},
+    )
 
 
 @dataclass(frozen=True)
@@ -193,39 +197,37 @@ def problems(look: StorageFacts) -> list[Finding]:
 
 
 @pytest.mark.parametrize("case", REFUSED, ids=str)
-def test_refused(case: Case) -> None:
-    found = problems(case.look)
-    assert [finding.rule for finding in found] == list(case.rules)
-    assert not [word for word in case.words if word not in found[0].sentence()], found[0].sentence()
-    assert found[0].hosts
-    assert (found[0].severity == WARNING) == (found[0].rule == "clock.apart")
+def test_unsafe_storage_gets_the_expected_findings(case: Case) -> None:
+    findings = problems(case.look)
+    assert [finding.rule for finding in findings] == list(case.rules)
+    assert not [word for word in case.words if word not in findings[0].sentence()], findings[0].sentence()
+    assert findings[0].hosts
+    assert (findings[0].severity == WARNING) == (findings[0].rule == "clock.apart")
 
 
 @pytest.mark.parametrize("case", LET_THROUGH, ids=str)
-def test_let_through(case: Case) -> None:
+def test_safe_storage_has_no_findings(case: Case) -> None:
     assert problems(case.look) == []
 
 
 @pytest.mark.parametrize("rule", registry.STORAGE, ids=lambda rule: rule.id)
-def test_the_table_misses_each_rule(rule: Rule, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A guard without one of its rules must fail its rows."""
-    own = {case.name for case in REFUSED if rule(case.look)}
+def test_removing_a_rule_fails_exactly_its_own_cases(rule: Rule, monkeypatch: pytest.MonkeyPatch) -> None:
+    rule_cases = {case.name for case in REFUSED if rule(case.look)}
     monkeypatch.setattr(registry, "STORAGE", tuple(other for other in registry.STORAGE if other is not rule))
-    assert own
-    assert {case.name for case in REFUSED if [finding.rule for finding in problems(case.look)] != list(case.rules)} == own
+    assert rule_cases
+    assert {case.name for case in REFUSED if [finding.rule for finding in problems(case.look)] != list(case.rules)} == rule_cases
 
 
-def test_what_is_marked() -> None:
-    """Breaks when a mark isn't written where one is missing, is written again, or where there is nothing to mark."""
+def test_the_owner_mark_is_written_only_if_missing_or_outdated() -> None:
     assert OURS["cluster"] == "defaultCluster" and sorted(OURS["members"]) == sorted(member.peer_url for member in TOPOLOGY.members)
-    # The machine ids themselves aren't for everybody to read.
+    # The mark must not reveal the machine ids.
     assert not any(state.machine in str(OURS) for state in NEW.values())
     assert claim(looked(owner=OURS)) is None
     assert claim(looked(store="", holds=None)) is None
     assert claim(looked(owner=OTHERS, taken=PLACE)) == OURS
-    # A host that this run doesn't see keeps what the mark says of it.
+    # A host outside of this run keeps its entry in the mark.
     assert claim(looked(living(), hosts=states("db1"), owner=OURS)) is None
-    # Nor is Kafka's id forgotten when nobody tells it; brokers that were made anew have another one.
+    # Kafka's id is kept if no data node reports it. Recreated brokers have a new id.
     assert claim(looked(living(), owner=OURS, kafka=None)) is None
     assert mark(looked(living(), owner=OURS, kafka="QkU3OE"))["kafka"] == "QkU3OE"
     fewer = dict(OURS, members=dict(list(OURS["members"].items())[:2]))
@@ -233,64 +235,63 @@ def test_what_is_marked() -> None:
 
 
 @pytest.mark.parametrize("count", [1, 3])
-def test_a_member_is_known_by_the_url_that_it_runs_with(count: int) -> None:
-    """Breaks when the cluster's own bucket is another's as soon as all peer URLs change, and again when a move that was cut off is taken back."""
-    here = replace(TOPOLOGY, members=TOPOLOGY.members[:count])
-    there = replace(here, members=tuple(replace(member, peer_url=member.peer_url + "1") for member in here.members))
+def test_the_owner_mark_recognizes_members_by_their_running_peer_url(count: int) -> None:
+    """The cluster must still own its bucket when all peer URLs change, and when an interrupted move is reverted."""
+    old_topology = replace(TOPOLOGY, members=TOPOLOGY.members[:count])
+    new_topology = replace(old_topology, members=tuple(replace(member, peer_url=member.peer_url + "1") for member in old_topology.members))
     hosts = states()
-    before = mark(replace(looked(living(), hosts), topology=here))
-    moving = replace(looked(living(), hosts, owner=before, holds=True, topics=TOPICS), topology=there)
+    before = mark(replace(looked(living(), hosts), topology=old_topology))
+    moving = replace(looked(living(), hosts, owner=before, holds=True, topics=TOPICS), topology=new_topology)
     assert problems(moving) == []
     during = mark(moving)
-    back = replace(looked(living(), hosts, owner=during, holds=True, topics=TOPICS), topology=here)
+    back = replace(looked(living(), hosts, owner=during, holds=True, topics=TOPICS), topology=old_topology)
     assert problems(back) == []
-    # Once it has moved, the next run finds the mark as it has to be.
-    moved = {host: replace(one, runs={}) for host, one in hosts.items()}
-    assert claim(replace(looked(living(), moved, owner=during), topology=there)) is None
-    # On another machine the former URL is another cluster's.
-    others = dict(before, members=dict.fromkeys(before["members"], "0123456789abcdef"))
-    assert moving.ours and not replace(moving, tried={"db1": {**EMPTY, "owner": others}}).ours
+    # After the move, the next run finds the mark up to date.
+    moved = {host: replace(host_state, runs={}) for host, host_state in hosts.items()}
+    assert claim(replace(looked(living(), moved, owner=during), topology=new_topology)) is None
+    # On another machine, the former URL belongs to another cluster.
+    foreign_mark = dict(before, members=dict.fromkeys(before["members"], "0123456789abcdef"))
+    assert moving.ours and not replace(moving, tried={"db1": {**EMPTY, "owner": foreign_mark}}).ours
 
 
-def test_members_on_new_hosts_are_known_by_them_from_then_on() -> None:
-    """Breaks when every playbook after a restore on new hosts is refused, or when the mark goes on to name machines that are gone."""
+def test_the_owner_mark_is_updated_after_a_restore_on_new_hosts() -> None:
+    """Otherwise every later playbook is refused, or the mark still names machines that no longer exist."""
     restored = looked(living(), {**states(*MEMBERS), **RUNS}, owner=TWINS, holds=True, topics=TOPICS)
     assert (problems(restored), mark(restored)) == ([], OURS)
 
 
-def test_a_clone_of_the_whole_cluster_is_another_one() -> None:
-    """Breaks when a rehearsal on cloned hosts, whose files name production's bucket, starts to write into it."""
+def test_a_clone_of_the_cluster_does_not_own_the_storage() -> None:
+    """A rehearsal on cloned hosts, whose files name the production bucket, must not write to that bucket."""
     clone = looked(None, {**states(*MEMBERS), **RUNS}, owner=TWINS, holds=True)
     assert not clone.ours and "store.foreign" in [finding.rule for finding in problems(clone)]
 
 
-def test_a_member_that_was_replaced_is_in_the_mark_no_more() -> None:
-    """Breaks when whoever gets the machine of a former member is taken for this cluster."""
+def test_a_replaced_member_is_removed_from_the_owner_mark() -> None:
+    """Otherwise another cluster that reuses the former member's machine is mistaken for this cluster."""
     [first, *_others] = TOPOLOGY.members
-    gone = dict(OURS, members={**OURS["members"], "http://192.0.2.99:2380": "0123456789abcdef"})
-    assert first.peer_url in mark(looked(living(), owner=gone))["members"] and mark(looked(living(), owner=gone)) == OURS
+    outdated_mark = dict(OURS, members={**OURS["members"], "http://192.0.2.99:2380": "0123456789abcdef"})
+    assert first.peer_url in mark(looked(living(), owner=outdated_mark))["members"] and mark(looked(living(), owner=outdated_mark)) == OURS
 
 
 RULE_ID = re.compile(r"(store|wal|disk|clock)\.[a-z]+(-[a-z]+)*")
 
 
 def known_ids() -> set[str]:
-    found = set()
+    rule_ids = set()
     for module in (storage_rules, object_store_checks, wal_checks, directory_checks):
         for node in ast.walk(ast.parse(pathlib.Path(str(module.__file__)).read_text(encoding="utf-8"))):
             if isinstance(node, ast.Constant) and isinstance(node.value, str) and RULE_ID.fullmatch(node.value):
-                found.add(node.value)
-    return found
+                rule_ids.add(node.value)
+    return rule_ids
 
 
-def test_every_finding_is_explained_to_operators_once() -> None:
-    """Breaks when a finding is missing in docs/rules.md."""
+def test_every_storage_rule_is_documented_once() -> None:
     text = (ROOT / "docs" / "rules.md").read_text(encoding="utf-8").partition("## Remote storage")[2]
     rows = re.findall(r"^\| `([a-z.-]+)` \| (.+) \| (.+) \| (.+) \|$", text, re.MULTILINE)
     assert sorted(row[0] for row in rows) == sorted(known_ids())
 
 
-def test_every_finding_is_seen_by_a_test_of_its_own() -> None:
+def test_every_storage_rule_is_named_in_a_test() -> None:
     folder = ROOT / "tests" / "unit"
     paths = [pathlib.Path(__file__), *(folder / "module_utils" / "storage").glob("test_*.py"), folder / "modules" / "test_storage_check.py"]
     tests = "".join(path.read_text(encoding="utf-8") for path in paths)

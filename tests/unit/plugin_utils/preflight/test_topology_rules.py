@@ -1,4 +1,4 @@
-"""One change to a good inventory: exactly these rules, hosts and words."""
+"""Each case changes a valid inventory and expects specific rules, hosts and words in the findings."""
 
 from __future__ import annotations
 
@@ -19,28 +19,28 @@ def judged(case: Case) -> list[Finding]:
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_refused(case: Case) -> None:
+def test_an_invalid_inventory_gets_the_expected_findings(case: Case) -> None:
     check(judged(case), case.found, case.words)
 
 
 @pytest.mark.parametrize("case", ACCEPTED, ids=str)
-def test_accepted(case: Case) -> None:
+def test_a_valid_inventory_has_no_findings(case: Case) -> None:
     assert [finding.sentence() for finding in judged(case)] == []
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_only_warnings_let_the_run_go_on(case: Case) -> None:
+def test_only_warnings_let_the_run_continue(case: Case) -> None:
     assert {finding.rule for finding in judged(case)} - {finding.rule for finding in errors(judged(case))} == set(case.found) & WARNINGS
 
 
 @pytest.mark.parametrize("case", UNREADABLE, ids=str)
-def test_an_unreadable_value_breaks_no_other_rule(case: Case) -> None:
-    """The rules are not asked then, but a caller that does ask them gets findings and no exception."""
+def test_no_rule_raises_on_an_unreadable_value(case: Case) -> None:
+    """The rules are normally skipped in this case, but a caller that runs them must not get an exception."""
     model_rules.findings(model_rules.TOPOLOGY, case.built().topology)
 
 
-def test_every_finding_at_once() -> None:
-    found = judged(
+def test_several_mistakes_are_reported_together() -> None:
+    findings = judged(
         Case(
             "three mistakes",
             {},
@@ -48,7 +48,7 @@ def test_every_finding_at_once() -> None:
             nodes={"db2": {"horaedb_server_addr": "0.0.0.0"}},
         )
     )
-    assert {finding.rule for finding in found} == {"count.static", "paths.temporary", "identity.address"}
+    assert {finding.rule for finding in findings} == {"count.static", "paths.temporary", "identity.address"}
 
 
 def test_loopback_is_for_one_host_only() -> None:
@@ -58,9 +58,9 @@ def test_loopback_is_for_one_host_only() -> None:
 
 
 @pytest.mark.parametrize("table", ["type: S3\nkey_secret: canary\n", ["canary"], 1234567])
-def test_what_stands_where_a_table_belongs_is_not_printed(table: object) -> None:
-    """Breaks when a table that was encrypted as a whole is printed with the secrets in it."""
+def test_a_non_dictionary_value_is_refused_without_being_printed(table: object) -> None:
+    """A dictionary that was encrypted as a whole arrives as a string that contains secrets."""
     for settings in ({"horaedb_object_store": table}, {"horaedb_settings": {"analytic": {"wal": table}}}):
-        [said, *_others] = [finding.sentence() for finding in judged(Case("", {}, nodes={"db1": settings}))]
-        assert "db1: horaedb_" in said and "not a dictionary" in said and "canary" not in said and "1234567" not in said
-        assert ("Ansible Vault" in said) == isinstance(table, str)
+        [message, *_others] = [finding.sentence() for finding in judged(Case("", {}, nodes={"db1": settings}))]
+        assert "db1: horaedb_" in message and "not a dictionary" in message and "canary" not in message and "1234567" not in message
+        assert ("Ansible Vault" in message) == isinstance(table, str)

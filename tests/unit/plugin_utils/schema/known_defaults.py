@@ -1,6 +1,6 @@
-"""The defaults of 2.1.0, written down from what is known of the daemons and not from the schemas.
+"""The defaults of 2.1.0, written down from knowledge of the daemons, independently of the schemas.
 
-UNSET: there is a key and no default. REQUIRED: it has to be written.
+UNSET: the key has no default. REQUIRED: the key must be set.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _HTTP = "http.pool_max_idle_per_host=1024 http.timeout=60s http.keep_alive_timeo
 _STORE = "max_retries=3 timeout.timeout=10s timeout.io_timeout=10s"
 _REMOTE_STORE = "key_id=! key_secret=! endpoint=! bucket=! prefix=!"
 
-# Table to its keys; ? is UNSET and ! is REQUIRED. A table with (kind) is what it is with that type or mode.
+# The keys of each table; ? is UNSET and ! is REQUIRED. The suffix (kind) selects the table's variant for that type or mode.
 HORAEDB = {
     "node": "addr=127.0.0.1 zone= idc= binary_version=",
     "server": """bind_addr=127.0.0.1 http_port=5440 grpc_port=8831 mysql_port=3307 postgresql_port=5433 timeout=? http_max_body_size=64MiB
@@ -104,14 +104,14 @@ HORAEMETA = {
         peer-urls=http://0.0.0.0:2380 advertise-peer-urls=http://0.0.0.0:2380 http-port=8080 grpc-port=2379""",
 }
 
-# Key to the variable that overrides it.
+# The environment variable that overrides each key.
 HORAEDB_ENVIRONMENT = {
     "node.addr": "HORAEDB_SERVER_ADDR",
     "cluster_deployment.meta_client.meta_addr": "HORAEMETA_SERVER_ADDR",
     "cluster_deployment.etcd_client.server_addrs": "ETCD_ADDRS",
     "cluster_deployment.meta_client.cluster_name": "CLUSTER_NAME",
 }
-# All others are the key in capitals with underscores.
+# For all other keys, the variable is the key in upper case with underscores.
 HORAEMETA_ENVIRONMENT = {
     "flow-limiter.enable": "FLOW_LIMITER_ENABLE",
     "flow-limiter.limit": "FLOW_LIMITER_LIMIT",
@@ -124,10 +124,10 @@ NO_ENVIRONMENT = {"log.file", "etcd-log.file", "auto-compaction-mode"}
 
 
 def flat(tables: dict[str, str]) -> dict[str, str]:
-    """Full path, with kinds in brackets, to the default as a text."""
-    found = {}
+    """Map each full path, with kinds in parentheses, to its default as text."""
+    defaults = {}
     for table, text in tables.items():
         for word in text.split():
             name, _sign, value = word.partition("=")
-            found["%s.%s" % (table, name) if table else name] = {"?": UNSET, "!": REQUIRED}.get(value, value)
-    return found
+            defaults["%s.%s" % (table, name) if table else name] = {"?": UNSET, "!": REQUIRED}.get(value, value)
+    return defaults

@@ -1,4 +1,4 @@
-"""Variables of the environment: what preflight lets through, the module `daemon` takes."""
+"""Preflight and the module `daemon` accept the same environment variables."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from tests.unit.helpers.daemon_fakes import options
         ("GREETING", "canary\0", VALUE),
         ("GREETING", None, VALUE),
         ("GREETING", ["canary"], VALUE),
-        # One that is known, and takes any text.
+        # A known variable that accepts any text.
         ("CLUSTER_NAME", "canary\n", VALUE),
     ],
 )
-def test_what_no_process_can_be_given_is_refused_before_the_deployment(name: str, value: Any, kind: str) -> None:
-    """Breaks when only the module refuses it, with some hosts deployed, or when the value, which may be a secret, is shown."""
+def test_an_invalid_environment_variable_is_refused_before_the_deployment(name: str, value: Any, kind: str) -> None:
+    """The module would refuse it only after some hosts are deployed. The value may be a secret, so the message must omit it."""
     [problem] = environment_problems(load("horaedb", "2.1.0"), {name: value})
     assert (problem.path, problem.kind) == ((name,), kind) and "canary" not in problem.what
     with pytest.raises(spec.Refused):
@@ -38,7 +38,6 @@ def test_what_no_process_can_be_given_is_refused_before_the_deployment(name: str
 
 
 @pytest.mark.parametrize("value", ["x", "", "a\tb", 1, 0.5, 1e30, True, False])
-def test_what_is_judged_is_what_the_process_gets(value: Any) -> None:
-    """Breaks when the module refuses what preflight has let through, or writes it otherwise than it was judged."""
+def test_the_process_gets_the_value_that_preflight_validated(value: Any) -> None:
     assert environment_problems(load("horaedb", "2.1.0"), {"GREETING": value}) == []
     assert spec.from_options(options(environment={"GREETING": value})).environment == (("GREETING", environment_text(value)),)

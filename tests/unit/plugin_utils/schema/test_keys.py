@@ -1,4 +1,4 @@
-"""The data say what is known of the daemons: no key more, no key less, each with its default."""
+"""The schemas contain exactly the known keys of the daemons, each with its default."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ DAEMONS = ("horaedb", "horaemeta")
 
 
 def nodes(table: Table, prefix: str = "") -> Iterator[tuple[str, Key | Table]]:
-    """As the known defaults are written: variants in brackets, and a variant's tag as its first key."""
+    """Yield paths in the notation of known_defaults: variants in parentheses, and a variant's tag as its first key."""
     for kind, variant in table.variants.items():
         yield from nodes(Table("", {table.variant: table.keys[table.variant], **variant.keys}), "%s(%s)." % (prefix.rstrip("."), kind))
     for node in table.keys.values() if not table.variants else ():
@@ -52,27 +52,27 @@ def default(node: Key | Table) -> str | None:
 
 
 @pytest.mark.parametrize("daemon", DAEMONS)
-def test_every_key_and_its_default_are_the_known_ones(daemon: str) -> None:
-    told = {path: value for path, node in nodes(load(daemon, "2.1.0").root) if (value := default(node)) is not None}
-    assert told == known_defaults.flat(getattr(known_defaults, daemon.upper()))
+def test_schema_keys_and_defaults_match_the_known_defaults(daemon: str) -> None:
+    schema_defaults = {path: value for path, node in nodes(load(daemon, "2.1.0").root) if (value := default(node)) is not None}
+    assert schema_defaults == known_defaults.flat(getattr(known_defaults, daemon.upper()))
 
 
-def test_defaults_that_no_daemon_can_use_are_known_too() -> None:
-    """They are no way to leave the key out, so it is required."""
+def test_the_schema_also_records_unusable_defaults() -> None:
+    """The daemon can't run with these defaults, so the keys are required."""
     paths = load("horaedb", "2.1.0").paths
     client = "cluster_deployment.meta_client."
     assert (paths[client + "meta_addr"].default, paths[client + "cluster_name"].default) == ("127.0.0.1:8080", "")
 
 
 @pytest.mark.parametrize("daemon", DAEMONS)
-def test_every_variable_of_the_environment_is_the_known_one(daemon: str) -> None:
+def test_schema_environment_variables_match_the_known_ones(daemon: str) -> None:
     schema = load(daemon, "2.1.0")
-    told = {path: key.env for path, key in schema.paths.items() if isinstance(key, Key) and key.env}
+    env_names = {path: key.env for path, key in schema.paths.items() if isinstance(key, Key) and key.env}
     if daemon == "horaedb":
-        assert told == known_defaults.HORAEDB_ENVIRONMENT
+        assert env_names == known_defaults.HORAEDB_ENVIRONMENT
     else:
         keys = [path for path, node in schema.paths.items() if isinstance(node, Key) and path not in known_defaults.NO_ENVIRONMENT]
-        assert told == {path: known_defaults.HORAEMETA_ENVIRONMENT.get(path, path.upper().replace("-", "_")) for path in keys}
+        assert env_names == {path: known_defaults.HORAEMETA_ENVIRONMENT.get(path, path.upper().replace("-", "_")) for path in keys}
     assert {name: key.default for name, key in load("horaedb", "2.1.0").environment.items() if key.default is not UNSET} == {
         "HORAEDB_DEFAULT_CATALOG": "horaedb",
         "HORAEDB_MAX_INPUT_SSTABLE_SIZE": "1200MB",
@@ -81,7 +81,7 @@ def test_every_variable_of_the_environment_is_the_known_one(daemon: str) -> None
 
 
 @pytest.mark.parametrize("daemon", DAEMONS)
-def test_every_key_says_what_it_is_and_takes_its_own_default(daemon: str) -> None:
+def test_every_key_is_documented_and_accepts_its_own_default(daemon: str) -> None:
     # Upstream's own defaults that no daemon can use.
     unusable = {"meta_addr", "cluster_name"}
     for path, node in load(daemon, "2.1.0").paths.items():
@@ -92,26 +92,26 @@ def test_every_key_says_what_it_is_and_takes_its_own_default(daemon: str) -> Non
             assert node.default is UNSET or node.name in unusable or values.fits(node, node.default), path
 
 
-def test_secrets_are_named() -> None:
+def test_exactly_the_credential_keys_are_marked_secret() -> None:
     secret = {path.rpartition(".")[2] for path, node in load("horaedb", "2.1.0").paths.items() if isinstance(node, Key) and node.secret}
     assert secret == {"key_id", "key_secret", "password", "sys_password"}
 
 
-def test_tables_that_are_not_known_in_full_say_so_and_why() -> None:
-    named = {path: node.open for path, node in load("horaedb", "2.1.0").paths.items() if isinstance(node, Table) and node.open}
-    assert set(named) == {"analytic.wal.obkv.client"}
-    assert all(reason.endswith(".") for reason in named.values())
+def test_only_the_obkv_client_table_is_open_and_states_why() -> None:
+    open_tables = {path: node.open for path, node in load("horaedb", "2.1.0").paths.items() if isinstance(node, Table) and node.open}
+    assert set(open_tables) == {"analytic.wal.obkv.client"}
+    assert all(reason.endswith(".") for reason in open_tables.values())
 
 
-def test_what_the_real_daemon_printed_of_itself_has_no_problem() -> None:
+def test_the_configuration_printed_by_the_real_daemon_is_valid() -> None:
     captures = json.loads((ROOT / "tests" / "captures" / "horaedb-2.1.0.json").read_text(encoding="utf-8"))
-    [printed] = [tomllib.loads(one["body"]) for one in captures if one["request"]["path"] == "/debug/config"]
+    [printed] = [tomllib.loads(capture["body"]) for capture in captures if capture["request"]["path"] == "/debug/config"]
     assert len(printed) > 7
     assert rules.problems(load("horaedb", "2.1.0"), printed) == []
 
 
 @pytest.mark.parametrize(("daemon", "tree"), [("horaemeta", horaemeta_config(good(), "meta1")), ("horaedb", horaedb_config(good(), "db1"))])
-def test_what_the_collection_writes_has_no_problem(daemon: str, tree: dict[str, Any]) -> None:
+def test_the_rendered_configuration_is_valid(daemon: str, tree: dict[str, Any]) -> None:
     assert rules.problems(load(daemon, "2.1.0"), tree) == []
 
 
@@ -120,26 +120,27 @@ def test_the_inventories_have_no_finding(inventory: str) -> None:
     [file] = (ROOT / "inventories" / inventory / "group_vars").glob("*.yml")
     variables = yaml.safe_load(file.read_text(encoding="utf-8"))
     count = variables["horaemeta_default_cluster_node_count"]
-    few = ({name: {} for name in list(MEMBERS)[:count]}, {name: {} for name in list(NODES)[:count]})
-    start = tuple({name: {**all_[name], **variables} for name in some} for some, all_ in zip(few, (MEMBERS, NODES), strict=True))
+    selected_hosts = ({name: {} for name in list(MEMBERS)[:count]}, {name: {} for name in list(NODES)[:count]})
+    start = tuple(
+        {name: {**all_[name], **variables} for name in names} for names, all_ in zip(selected_hosts, (MEMBERS, NODES), strict=True)
+    )
     assert [finding.sentence() for finding in judged(start=start)] == []
 
 
 def test_a_hundred_hosts_cost_less_than_a_third_of_a_second() -> None:
-    """The data read anew: preflight runs in every playbook.
+    """Preflight runs in every playbook, so the time includes loading the schemas.
 
-    What the process of the tests has besides isn't counted: its other threads, and the objects of thousands of tests that a collection of
-    garbage walks through.
+    It excludes the test process's other threads, and garbage collection of the objects of thousands of other tests.
     """
     settings = {"logger": {"level": "warn"}, "server": {"timeout": "3s", "hotspot": {"query_cap": 1}}}
     hosts = {"db%d" % n: {"ansible_host": "192.0.2.%d" % n, "horaedb_settings": settings} for n in range(1, 101)}
-    of_members, of_nodes = with_defaults(MEMBERS, {}, MEMBER_ROLES), with_defaults(hosts, {}, NODE_ROLES)
-    built = build(of_members, of_nodes)
+    member_variables, node_variables = with_defaults(MEMBERS, {}, MEMBER_ROLES), with_defaults(hosts, {}, NODE_ROLES)
+    built = build(member_variables, node_variables)
     load.cache_clear()
     gc.freeze()
     try:
         started = time.thread_time()
-        assert settings_rules.problems(built, of_members, of_nodes, []) == []
+        assert settings_rules.problems(built, member_variables, node_variables, []) == []
         assert time.thread_time() - started < 0.3
     finally:
         gc.unfreeze()
@@ -149,12 +150,12 @@ def test_a_hundred_hosts_cost_less_than_a_third_of_a_second() -> None:
     ("asked", "taken"),
     [("2.1.0", "2.1.0"), ("2.1", "2.1.0"), ("2.1.7", "2.1.0"), ("3.0", "2.1.0"), ("1.2.0", "2.1.0"), ("10.0.0", "2.1.0")],
 )
-def test_the_nearest_lower_version_is_taken(asked: str, taken: str) -> None:
+def test_the_schema_of_the_nearest_version_is_picked(asked: str, taken: str) -> None:
     assert pick("horaedb", asked).version == taken
 
 
-def test_a_later_version_is_data(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Another file with the differences, and no code."""
+def test_a_later_version_needs_only_a_schema_file(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The file contains only the differences from the earlier version."""
     for file in schema_keys.SCHEMAS.glob("*.yml"):
         (tmp_path / file.name).write_text(file.read_text(encoding="utf-8"), encoding="utf-8")
     changes = {
@@ -179,7 +180,7 @@ def test_a_later_version_is_data(tmp_path: pathlib.Path, monkeypatch: pytest.Mon
         load.cache_clear()
 
 
-def test_every_rule_between_keys_is_asked_for() -> None:
+def test_every_cross_key_rule_is_used_by_a_schema() -> None:
     assert {name for daemon in DAEMONS for name in load(daemon, "2.1.0").rules} == set(rules.RULES)
 
 
@@ -187,7 +188,7 @@ parts = st.fixed_dictionaries({}, optional={unit: st.integers(0, 999) for unit i
 
 
 @given(parts.filter(bool))
-def test_durations_are_read_as_they_are_written(numbers: dict[str, int]) -> None:
+def test_durations_are_parsed_only_with_units_in_descending_order(numbers: dict[str, int]) -> None:
     ordered = {unit: numbers[unit] for unit in ("d", "h", "m", "s", "ms") if unit in numbers}
     total = sum(count * {"d": 86400, "h": 3600, "m": 60, "s": 1, "ms": 0.001}[unit] for unit, count in ordered.items())
     assert seconds("".join("%d%s" % (count, unit) for unit, count in ordered.items())) == pytest.approx(total)
@@ -197,7 +198,7 @@ def test_durations_are_read_as_they_are_written(numbers: dict[str, int]) -> None
 
 
 @given(st.integers(0, 2**20), st.sampled_from("KMGTP"), st.sampled_from(["", "B", "iB"]))
-def test_sizes_are_read_as_they_are_written(count: int, letter: str, rest: str) -> None:
+def test_sizes_use_binary_units_and_malformed_sizes_are_refused(count: int, letter: str, rest: str) -> None:
     assert size("%d%s%s" % (count, letter, rest)) == count * 1024 ** ("KMGTP".index(letter) + 1)
     assert size("%dB" % count) == size(count) == count
     for wrong in ("%d%s%s" % (count, letter.lower(), rest), "%d %s" % (count, letter), "%s%d" % (letter, count), "-1K", "", "1KiB\n", "١K"):

@@ -1,4 +1,4 @@
-"""Trees made out of the schemas themselves: what is accepted renders and is read back, and one change makes it refused."""
+"""Trees generated from the schemas: a valid tree survives a TOML round trip, and a single mistake is refused."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 
 DAEMONS = ("horaedb", "horaemeta")
 FEATURES = ("wal-rocksdb",)
-# What the rules between keys would refuse; they have a table of their own.
+# Fixed values for keys that the cross-key rules would otherwise refuse. These rules have their own test cases.
 FIXED: dict[str, Any] = {
     "enable": False,
     "shard_lock_lease_check_interval": "200ms",
@@ -79,12 +79,12 @@ trees = st.sampled_from(DAEMONS).flatmap(lambda daemon: tree_of(load(daemon, "2.
 
 
 def refused(daemon: str, tree: dict[str, Any]) -> list[SettingProblem]:
-    found = rules.problems(load(daemon, "2.1.0"), tree, features=FEATURES)
-    return [problem for problem in found if problem.kind not in (UNUSED, UNWISE)]
+    problems = rules.problems(load(daemon, "2.1.0"), tree, features=FEATURES)
+    return [problem for problem in problems if problem.kind not in (UNUSED, UNWISE)]
 
 
 def places(table: Table, tree: dict[str, Any], path: tuple[Any, ...] = ()) -> Iterator[tuple[tuple[Any, ...], Table | Key]]:
-    """Every table that knows all of its keys, and every key, with the paths that they have in this tree."""
+    """Yield every key, and every table whose keys are all known, with its path in this tree."""
     if not table.open:
         yield path, table
     keys = {**table.keys, **(table.variants[tree[table.variant]].keys if table.variants else {})}
@@ -109,7 +109,7 @@ def with_value(tree: dict[str, Any], path: tuple[Any, ...], value: Any) -> dict[
 
 
 @given(trees)
-def test_what_the_schema_accepts_renders_and_is_read_back_as_it_was(made: tuple[str, dict[str, Any]]) -> None:
+def test_a_valid_tree_is_accepted_and_survives_a_toml_round_trip(made: tuple[str, dict[str, Any]]) -> None:
     daemon, tree = made
     assert refused(daemon, tree) == []
     assert tomllib.loads(to_toml(tree)) == tree
@@ -135,14 +135,14 @@ def test_one_value_of_another_type_is_refused(made: tuple[str, dict[str, Any]], 
     wrong = data.draw(
         st.sampled_from([value for value in (-1.5, {"a": "canary"}, [[]], True, "no such thing") if not values.fits(key, value)])
     )
-    found = refused(daemon, with_value(tree, path, wrong))
-    assert [(problem.path, problem.kind) for problem in found if problem.path == path] == [(path, VALUE)]
-    assert "canary" not in str(found)
+    problems = refused(daemon, with_value(tree, path, wrong))
+    assert [(problem.path, problem.kind) for problem in problems if problem.path == path] == [(path, VALUE)]
+    assert "canary" not in str(problems)
 
 
 @pytest.mark.parametrize("kinds", [("S3", "Kafka", "WithMeta"), ("Aliyun", "Obkv", "NoMeta"), ("Local", "RocksDB", "WithMeta")], ids=str)
-def test_every_required_key_is_missed(kinds: tuple[str, ...]) -> None:
-    """Each one taken out of a smallest tree that is accepted."""
+def test_every_missing_required_key_is_reported(kinds: tuple[str, ...]) -> None:
+    """Removes each required key in turn from a minimal valid tree."""
     root = load("horaedb", "2.1.0").root
     tree = smallest(root, kinds)
     assert refused("horaedb", tree) == []
@@ -166,18 +166,18 @@ LEAST = {
 
 
 def smallest(table: Table, kinds: tuple[str, ...]) -> dict[str, Any]:
-    """Every table, with its required keys only."""
-    made: dict[str, Any] = {}
+    """Return a tree that has every table, but only the required keys."""
+    tree: dict[str, Any] = {}
     keys = dict(table.keys)
     if table.variants:
         kind = [name for name in kinds if name in table.variants][-1]
-        keys, made = dict(table.variants[kind].keys), {table.variant: kind}
+        keys, tree = dict(table.variants[kind].keys), {table.variant: kind}
     for name, node in keys.items():
         if isinstance(node, Table) and not node.array:
-            made[name] = smallest(node, kinds)
+            tree[name] = smallest(node, kinds)
         elif isinstance(node, Key) and (node.required or table.complete):
-            made[name] = LEAST.get(node.type) or node.choices[0]
-    return made
+            tree[name] = LEAST.get(node.type) or node.choices[0]
+    return tree
 
 
 def without(tree: dict[str, Any], path: tuple[Any, ...]) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""Trees of a configuration: one merged over another, and one made of paths."""
+"""Merging configuration trees, and building a tree from dotted paths."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def leaves(tree: Any, path: tuple[str, ...] = ()) -> dict[tuple[str, ...], Any]:
 
 
 @given(trees, overs)
-def test_merge(base: dict[str, Any], over: dict[str, Any]) -> None:
+def test_merge_overrides_values_removes_none_and_keeps_the_rest(base: dict[str, Any], over: dict[str, Any]) -> None:
     before = copy.deepcopy((base, over))
     merged = merge(base, over)
     assert (base, over) == before
@@ -44,11 +44,11 @@ def test_merge(base: dict[str, Any], over: dict[str, Any]) -> None:
 
 
 @given(trees)
-def test_merge_with_nothing(base: dict[str, Any]) -> None:
+def test_merging_with_an_empty_or_identical_tree_changes_nothing(base: dict[str, Any]) -> None:
     assert merge(base, None) == merge(base, {}) == merge({}, base) == merge(base, base) == base
 
 
-def test_paths_make_tables_in_their_order() -> None:
-    made = from_paths({"b.y": 1, "a": {"m": 2}, "b.x.z": None, "b.x.w": 3, "a.n": 4, "c": None})
-    assert made == {"b": {"y": 1, "x": {"w": 3}}, "a": {"m": 2, "n": 4}}
-    assert [list(made), list(made["b"])] == [["b", "a"], ["y", "x"]]
+def test_from_paths_builds_nested_tables_in_the_given_order() -> None:
+    tree = from_paths({"b.y": 1, "a": {"m": 2}, "b.x.z": None, "b.x.w": 3, "a.n": 4, "c": None})
+    assert tree == {"b": {"y": 1, "x": {"w": 3}}, "a": {"m": 2, "n": 4}}
+    assert [list(tree), list(tree["b"])] == [["b", "a"], ["y", "x"]]

@@ -1,4 +1,4 @@
-"""The one table of variables and keys: it is complete, it agrees with what it says again, and a row in it is all that a new key needs."""
+"""The table of variables and keys is complete, agrees with the schemas and roles, and a new key needs no code besides its row."""
 
 from __future__ import annotations
 
@@ -23,28 +23,28 @@ from jinja2 import Template
 from tests.unit.helpers.model_inventory import good
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
-# By the type that the schema has for the key; of the others every text may be right.
+# The kind for each schema type. For the other types, any text may be valid.
 KINDS = {"port": Kind.PORT, "int": Kind.NUMBER, "uint": Kind.NUMBER, "u32": Kind.NUMBER}
 TYPES = {Kind.PORT: ("int",), Kind.NUMBER: ("int",), Kind.TEXT: ("str",), Kind.PATH: ("path",), Kind.TABLE: ("dict",)}
 
 
 @pytest.mark.parametrize("daemon", DAEMONS)
-def test_every_variable_of_the_role_is_in_it(daemon: str) -> None:
-    """Breaks when an option has no row, so that nobody knows what a change of it means; and when a row has no option."""
+def test_the_table_has_exactly_the_options_of_the_role(daemon: str) -> None:
+    """Without a row, the effect of changing an option is unknown."""
     assert sorted(variables(daemon)) == sorted(options(daemon))
     assert set(defaults(daemon)) <= set(variables(daemon))
 
 
 @pytest.mark.parametrize("daemon", DAEMONS)
-def test_a_variable_that_is_called_as_a_key_has_it(daemon: str) -> None:
-    """Breaks when a row leaves out its key: the variable would be an option that nothing reads."""
+def test_a_variable_named_after_a_key_maps_to_a_key(daemon: str) -> None:
+    """If a row omits its key, nothing reads the variable."""
     names = {path.rpartition(".")[2].replace("-", "_") for path in load(daemon, versions(daemon)[-1]).paths}
-    without = [row.name for row in variables(daemon).values() if not row.key and row.name[len(daemon) + 1 :] in names]
-    assert [name for name in without if name not in ADDED.values()] == []
+    without_key = [row.name for row in variables(daemon).values() if not row.key and row.name[len(daemon) + 1 :] in names]
+    assert [name for name in without_key if name not in ADDED.values()] == []
 
 
 @pytest.mark.parametrize(("daemon", "version"), [(daemon, version) for daemon in DAEMONS for version in versions(daemon)])
-def test_it_agrees_with_the_schemas_and_with_the_roles(daemon: str, version: str) -> None:
+def test_the_table_agrees_with_the_schemas_and_the_roles(daemon: str, version: str) -> None:
     paths = load(daemon, version).paths
     assert set(written(daemon)) <= set(paths)
     for row in variables(daemon).values():
@@ -56,7 +56,7 @@ def test_it_agrees_with_the_schemas_and_with_the_roles(daemon: str, version: str
 
 
 @pytest.mark.parametrize(("daemon", "tree"), [("horaemeta", horaemeta_config(good(), "meta1")), ("horaedb", horaedb_config(good(), "db1"))])
-def test_every_key_that_is_written_is_in_it(daemon: str, tree: dict[str, Any]) -> None:
+def test_the_table_lists_exactly_the_rendered_keys(daemon: str, tree: dict[str, Any]) -> None:
     whole = {".".join(path) for path in tables(daemon).values()}
     inside = {*ADDED, *(path + ".type" for path in whole)} if whole else set()
     assert set(_paths(tree)) == set(written(daemon)) - whole | inside
@@ -71,23 +71,23 @@ def _paths(tree: Any, prefix: str = "") -> Iterator[str]:
 
 
 @pytest.mark.parametrize(("daemon", "host"), [("horaemeta", "meta2"), ("horaedb", "db2")])
-def test_a_role_names_every_port_to_the_module(daemon: str, host: str) -> None:
-    """Which looks for whoever holds one of them, before it stops anything. Breaks when a role lists them by hand."""
+def test_a_role_passes_every_port_to_the_daemon_module(daemon: str, host: str) -> None:
+    """The module checks which process holds each port before it stops anything. A handwritten list in the role would miss new ports."""
     [task] = yaml.safe_load((ROOT / "roles" / daemon / "tasks/converge.yml").read_text())
     topology = good().to_dict()
-    [process] = [one for one in topology["members"] + topology["nodes"] if one["host"] == host]
+    [process] = [entry for entry in topology["members"] + topology["nodes"] if entry["host"] == host]
     process["ports"]["new"] = 1
     assert Template(task["horaedb.cluster.daemon"]["ports"]).render(lookup=lambda *_terms: process) == str(list(process["ports"].values()))
     assert {name for name in options(daemon) if name.endswith("_port")} == set(process["ports"]) - {"new"}
 
 
-# Three keys that no variable stands for today: a port, a number and another one. name: row, type, default, another value.
+# Three keys that have no variable yet: a port, a number and a duration. Format: name: (row, type, default, another value).
 NEW = {
     "horaedb_console_port": ('ROLLS, "tracing.console.port", Kind.PORT', "int", 6669, 6670),
     "horaedb_read_thread_num": ('ROLLS, "runtime.read_thread_num", Kind.NUMBER', "int", 8, 16),
     "horaedb_request_timeout": ('ROLLS, "server.timeout"', "str", None, "30s"),
 }
-# In the copy, with its files only.
+# This script runs in the copy of the collection and uses only the copy's plugins and roles.
 LOOK = """
 import json, sys
 import tomli_w
@@ -118,7 +118,7 @@ print(json.dumps({
 
 @pytest.fixture(scope="module")
 def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
-    """What a copy of the collection does with three more variables, each added in three places: the table, the defaults and the argument specs."""
+    """Run a copy of the collection with three more variables, each added to the table, the defaults and the argument specs."""
     top = tmp_path_factory.mktemp("copy")
     copy = top / "ansible_collections" / "horaedb" / "cluster"
     for name in ("plugins", "roles"):
@@ -133,13 +133,13 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
         _insert(default, "horaedb_service_options:", "%s: %s\n" % (name, json.dumps(value)))
         spec = {"type": kind, "description": "New."} if value is None else {"type": kind, "default": value, "description": "New."}
         _insert(specs, "      horaedb_service_options:", "      %s: %s\n" % (name, json.dumps(spec)))
-    given = json.dumps({name: other for name, (_row, _kind, _value, other) in NEW.items()})
+    values_json = json.dumps({name: other for name, (_row, _kind, _value, other) in NEW.items()})
     path = os.pathsep.join([str(top), str(ROOT)])
-    done = subprocess.run(
-        [sys.executable, "-c", LOOK, given], env={**os.environ, "PYTHONPATH": path}, cwd=top, capture_output=True, text=True, timeout=120, check=False
+    process = subprocess.run(
+        [sys.executable, "-c", LOOK, values_json], env={**os.environ, "PYTHONPATH": path}, cwd=top, capture_output=True, text=True, timeout=120, check=False
     )
-    assert done.returncode == 0, done.stderr
-    return json.loads(done.stdout)
+    assert process.returncode == 0, process.stderr
+    return json.loads(process.stdout)
 
 
 def _insert(path: pathlib.Path, before: str, text: str) -> None:
@@ -155,18 +155,18 @@ def test_a_new_key_is_read_from_the_inventory_and_written(seen: Any) -> None:
     assert (default["tracing"]["console"], default["runtime"], "timeout" in default["server"]) == ({"port": 6669}, {"read_thread_num": 8}, False)
 
 
-def test_a_new_key_is_found_again_in_a_file(seen: Any) -> None:
+def test_a_new_key_is_adopted_from_a_configuration_file(seen: Any) -> None:
     assert {name: value for name, value in seen["adopted"].items() if name in NEW} == {name: other for name, (*_row, other) in NEW.items()}
     assert set(seen["adopted"]["horaedb_settings"]) == {"cluster_deployment"}
 
 
-def test_a_new_port_is_one_of_the_ports(seen: Any) -> None:
+def test_a_new_port_is_listed_and_checked_for_collisions(seen: Any) -> None:
     assert seen["ports"]["horaedb_console_port"] == 6670
     [sentence] = seen["wrong"]["horaedb_console_port"]
     assert "ports.collide" in sentence and "horaedb_console_port and horaedb_http_port" in sentence
 
 
-def test_a_new_value_is_judged_by_its_type(seen: Any) -> None:
+def test_a_new_value_is_validated_by_its_type(seen: Any) -> None:
     [number], [duration] = seen["wrong"]["horaedb_read_thread_num"], seen["wrong"]["horaedb_request_timeout"]
     assert "value.type" in number and "horaedb_read_thread_num is 'many'" in number
     assert "settings.value" in duration and duration.endswith("Correct horaedb_request_timeout.")
