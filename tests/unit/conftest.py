@@ -1,4 +1,4 @@
-"""What tests of several folders share."""
+"""Fixtures shared by the tests of several folders."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ settings.load_profile("unit")
 
 @pytest.fixture
 def make_world() -> Iterator[Callable[..., World]]:
-    made: list[World] = []
+    worlds: list[World] = []
 
     def make(**options: Any) -> World:
-        made.append(World(**options))
-        return made[-1]
+        worlds.append(World(**options))
+        return worlds[-1]
 
     yield make
-    for world in made:
+    for world in worlds:
         world.stop()
 
 
@@ -49,5 +49,5 @@ def keys(s3: Objects) -> Keys:
 
 @pytest.fixture
 def broker() -> Iterator[Broker]:
-    with Broker() as one:
-        yield one
+    with Broker() as server:
+        yield server

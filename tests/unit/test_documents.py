@@ -1,4 +1,4 @@
-"""What the documents name is there: files, headings, commands of make and lab, and the layers in CONTRIBUTING.md."""
+"""The files, headings, make targets and lab commands in the documents exist, and CONTRIBUTING.md shows the current layers."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ DOCUMENTS = (
     *sorted((ROOT / "docs").glob("*.md")),
     *sorted((ROOT / "roles").glob("*/README.md")),
 )
-# A path of the repository begins with one of these. Named here, so that a path stays one when its folder has gone.
+# Every repository path begins with one of these. The list is fixed, so that a path into a deleted folder is still checked.
 FOLDERS = (
     *("LICENSES", "bench", "changelogs", "docs", "extensions", "inventories", "lab", "meta", "molecule", "playbooks", "plugins", "roles", "tests"),
     *(".ci", ".collections", ".config"),
 )
 FILES = re.compile(r"[A-Z][A-Z_]+\.(?:md|rst)|(?:galaxy|site)\.yml|ansible\.cfg|pyproject\.toml|requirements[\w-]*\.txt|Makefile|LICENSE")
-# Made by whoever reads the document.
+# Created by the reader of the document.
 MADE = ("inventories/mine", "inventories/lab/hosts.yml", "changelogs/fragments")
 NOT_OURS = ("build", "artifacts", "collections")
 
@@ -42,7 +42,7 @@ LAB = re.compile(r"python3 -m lab (\S+)")
 
 
 def code(text: str) -> Iterator[str]:
-    """What stands in backticks, and the lines of blocks without their comments."""
+    """Yield the text in backticks, and the lines of code blocks. Indented blocks lose their comments."""
     for block in FENCED.findall(text):
         yield from block.splitlines()[1:-1]
     text = FENCED.sub("", text)
@@ -51,7 +51,7 @@ def code(text: str) -> Iterator[str]:
 
 
 def named(text: str) -> Iterator[str]:
-    """The paths of this repository in a document: in its code whatever looks like one, in its sentences files in folders."""
+    """Yield the repository paths in a document: everything in code that looks like a path, and files with a folder in prose."""
     for piece in code(text):
         for path in map(bare, piece.split()):
             if PATH.fullmatch(path) and (is_inside(path) or FILES.fullmatch(path)) and not path.startswith(MADE):
@@ -68,7 +68,7 @@ def missing(text: str) -> list[str]:
 
 @functools.cache
 def file_names() -> frozenset[str]:
-    """Of every file in the folders, and of those beside them: a sentence may name one whose folder it has named before."""
+    """Return the names of all files in FOLDERS and in the root. A sentence may name a file without its folder."""
     return frozenset(path.name for folder in FOLDERS if folder != ".collections" for path in (ROOT / folder).rglob("*.*")) | {
         path.name for path in ROOT.iterdir()
     }
@@ -83,24 +83,24 @@ def is_inside(path: str) -> bool:
 
 
 def is_there(path: str, root: pathlib.Path = ROOT) -> bool:
-    """With <placeholders> and stars there has to be one that fits; behind :: stands something that the file has."""
+    """Check that a path exists. <Placeholders> and stars need at least one match; a name after :: must occur in the file."""
     name, _, inside = path.partition("::")
-    found = list(root.glob(PLACEHOLDER.sub("*", name.rstrip("/"))))
-    return bool(found) and (not inside or any(re.search(r"\b%s\b" % inside, file.read_text(encoding="utf-8")) for file in found if file.is_file()))
+    matches = list(root.glob(PLACEHOLDER.sub("*", name.rstrip("/"))))
+    return bool(matches) and (not inside or any(re.search(r"\b%s\b" % inside, file.read_text(encoding="utf-8")) for file in matches if file.is_file()))
 
 
 def anchors(text: str) -> set[str]:
-    """As the hosts of repositories make them of headings."""
-    found: set[str] = set()
+    """Return the anchors that repository hosts generate from the headings."""
+    names: set[str] = set()
     for heading in HEADING.findall(FENCED.sub("", text)):
         plain = LINK.sub("", heading.replace("`", "").replace("[", "")).lower()
         base = name = re.sub(r"[^\w -]", "", plain).replace(" ", "-")
         number = 0
-        while name in found:
+        while name in names:
             number += 1
             name = "%s-%d" % (base, number)
-        found.add(name)
-    return found
+        names.add(name)
+    return names
 
 
 def broken_links(document: pathlib.Path) -> Iterator[str]:
@@ -114,34 +114,31 @@ def broken_links(document: pathlib.Path) -> Iterator[str]:
 
 
 def drawn(text: str) -> Mapping[str, int]:
-    """Each package in the drawing of CONTRIBUTING.md, and its line; what is imported stands on a later one."""
-    found: dict[str, int] = {}
+    """Map each package in the diagram of CONTRIBUTING.md to its line. Imported packages are on later lines."""
+    line_numbers: dict[str, int] = {}
     kind = ""
     for number, line in enumerate(text.split("## The layers")[1].split("\n\n    ")[1].split("\n\n")[0].splitlines()):
         half = re.search(r"plugins/(module_utils|plugin_utils)", line)
         kind = half[1] if half else kind
         if kind and not half:
             for name in line.split():
-                assert "%s.%s" % (kind, name) not in found, "%s.%s is drawn twice" % (kind, name)
-                found["%s.%s" % (kind, name)] = number
-    return found
+                assert "%s.%s" % (kind, name) not in line_numbers, "%s.%s is drawn twice" % (kind, name)
+                line_numbers["%s.%s" % (kind, name)] = number
+    return line_numbers
 
 
 @pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: str(path.relative_to(ROOT)))
-def test_the_files_that_a_document_names_are_there(document: pathlib.Path) -> None:
-    """Breaks when a file is moved or removed and a document goes on naming it."""
+def test_files_named_in_a_document_exist(document: pathlib.Path) -> None:
     assert missing(document.read_text(encoding="utf-8")) == []
 
 
 @pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: str(path.relative_to(ROOT)))
-def test_the_links_of_a_document_lead_somewhere(document: pathlib.Path) -> None:
-    """Breaks when a page or a heading that another page links gets another name."""
+def test_links_in_a_document_are_valid(document: pathlib.Path) -> None:
     assert list(broken_links(document)) == []
 
 
 @pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: str(path.relative_to(ROOT)))
-def test_the_commands_that_a_document_names_are_there(document: pathlib.Path) -> None:
-    """Breaks when a target of make, or a command of lab, gets another name."""
+def test_make_targets_and_lab_commands_in_a_document_exist(document: pathlib.Path) -> None:
     text = "\n".join(code(document.read_text(encoding="utf-8")))
     targets = set(re.search(r"^\.PHONY: (.+)$", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE)[1].split())  # type: ignore[index]
     commands = {name for action in _parser()._actions for name in getattr(action, "choices", None) or ()}
@@ -149,14 +146,13 @@ def test_the_commands_that_a_document_names_are_there(document: pathlib.Path) ->
     assert {name for name in LAB.findall(text) if name.islower()} - commands == set()
 
 
-def test_every_folder_is_one_that_a_path_may_begin_with() -> None:
-    """Breaks when a folder is added, whose files no document would be held to."""
-    here = {path.name for path in ROOT.iterdir() if path.is_dir() and path.name[0] not in "._"}
-    assert here - {*FOLDERS, *NOT_OURS} == set()
+def test_every_top_level_folder_is_listed() -> None:
+    """Paths into an unlisted folder would not be checked in any document."""
+    folders = {path.name for path in ROOT.iterdir() if path.is_dir() and path.name[0] not in "._"}
+    assert folders - {*FOLDERS, *NOT_OURS} == set()
 
 
-def test_the_drawing_has_every_package_above_those_that_it_imports() -> None:
-    """Breaks when a package is added or an import turned round, and CONTRIBUTING.md still shows the layers as they were."""
+def test_the_layer_diagram_in_contributing_matches_the_layers() -> None:
     text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
     lines = drawn(text)
     assert set(lines) == set(LAYERS)
@@ -181,7 +177,7 @@ def test_the_drawing_has_every_package_above_those_that_it_imports() -> None:
         ("`GONE.md`, `SECURITY.md`, `/opt/horaedb/current`, `inventories/mine/hosts.yml`, `application/json`", ["GONE.md"]),
     ],
 )
-def test_a_path_that_is_not_there_is_found(text: str, gone: list[str]) -> None:
+def test_a_missing_path_is_detected(text: str, gone: list[str]) -> None:
     assert missing(text) == gone
 
 
@@ -189,7 +185,7 @@ def test_a_path_that_is_not_there_is_found(text: str, gone: list[str]) -> None:
     ("link", "broken"),
     [("a.md", False), ("b.md", True), ("#two-words-1", False), ("a.md#two-words", False), ("#three", True), ("https://example.com/b.md", False)],
 )
-def test_a_link_that_leads_nowhere_is_found(link: str, broken: bool, tmp_path: pathlib.Path) -> None:
+def test_a_broken_link_is_detected(link: str, broken: bool, tmp_path: pathlib.Path) -> None:
     document = tmp_path / "a.md"
     document.write_text("# Two `words`\n\n## Two words\n\n[here](%s)\n" % link, encoding="utf-8")
     assert list(broken_links(document)) == ([link] if broken else [])

@@ -1,4 +1,4 @@
-"""The examples in the README and the docs work as they stand. The scenario standalone runs the commands for hosts."""
+"""The examples in the README and the docs work as written. The standalone scenario runs the commands that need hosts."""
 
 from __future__ import annotations
 
@@ -46,9 +46,9 @@ class Folder:
         environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "XDG_"))}
         environment.update(HOME=str(self.path), ANSIBLE_COLLECTIONS_PATH=str(ROOT / ".collections"))
         environment["PATH"] = os.path.dirname(sys.executable) + os.pathsep + environment["PATH"]
-        done = subprocess.run(command, cwd=self.path, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=240, check=False)
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+        result = subprocess.run(command, cwd=self.path, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=240, check=False)
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
 
     def validate(self):
         """Run validate.yml with local programs, because the test downloads nothing."""
@@ -62,7 +62,7 @@ def folder(tmp_path):
 
 @pytest.mark.parametrize("block", INSTALLATIONS, ids=str)
 def test_the_collection_is_installed_from_a_clone(folder, block):
-    """Breaks when ansible-galaxy reads the clone's ansible.cfg, and tries to install the collection over the clone."""
+    """ansible-galaxy must not read the clone's ansible.cfg, or it tries to install the collection over the clone."""
     for name in ("ansible.cfg", "galaxy.yml", "README.md", "meta/runtime.yml", "inventories/cluster/hosts.yml"):
         folder.write("clone/" + name, (ROOT / name).read_text())
     shutil.copytree(ROOT / ".collections", folder.path / "clone/.collections", symlinks=True)
@@ -72,7 +72,7 @@ def test_the_collection_is_installed_from_a_clone(folder, block):
     assert (folder.path / ".ansible/collections/ansible_collections/horaedb/cluster/MANIFEST.json").exists()
 
 
-def test_the_worked_inventory_is_valid_with_its_vault(folder):
+def test_the_example_inventory_is_valid_with_its_vault(folder):
     [encrypt] = [block for block in manual.blocks("sh") if "ansible-vault" in block.text]
     folder.run("bash", "-ec", encrypt.text)
     assert (folder.path / "inventory/group_vars/all/vault.yml").read_text().startswith("$ANSIBLE_VAULT")
@@ -80,7 +80,7 @@ def test_the_worked_inventory_is_valid_with_its_vault(folder):
 
 
 @pytest.mark.parametrize("block", VARIABLES, ids=str)
-def test_variables_are_valid_in_the_worked_inventory(folder, block):
+def test_example_variables_are_valid_in_the_example_inventory(folder, block):
     assert isinstance(yaml.safe_load(block.text), dict)
     folder.write("inventory/group_vars/all/zz.yml", block.text)
     if "_binary" in block.text:

@@ -22,41 +22,41 @@ LAYERS = {"%s.%s" % (side, name): (side, height) for side, entries in ORDER.item
 
 
 class Source:
-    """The Python files below a folder `plugins`, by their dotted names, and what they import of each other."""
+    """The Python files in a `plugins` folder by dotted name, and the imports between them."""
 
     def __init__(self, plugins: pathlib.Path) -> None:
         self.files = {".".join(path.relative_to(plugins).with_suffix("").parts): path for path in sorted(plugins.rglob("*.py"))}
         self.imports = {name: set(self._imported(name)) for name in self.files}
 
     def _imported(self, name: str) -> Iterator[str]:
-        """In functions, too: what is imported late is imported."""
+        """Yield the plugin files that a file imports, including imports inside functions."""
         for node in ast.walk(ast.parse(self.files[name].read_text(encoding="utf-8"))):
             if isinstance(node, ast.Import):
                 yield from (alias.name[len(BASE) + 1 :] for alias in node.names if alias.name.startswith(BASE + "."))
             elif isinstance(node, ast.ImportFrom):
                 above = [BASE, *name.split(".")[: -node.level]] if node.level else []
-                whole = ".".join([*above, *([node.module] if node.module else [])])
-                if whole.startswith(BASE + "."):
-                    found = whole[len(BASE) + 1 :]
-                    yield from ([found] if found in self.files else ["%s.%s" % (found, alias.name) for alias in node.names])
+                absolute = ".".join([*above, *([node.module] if node.module else [])])
+                if absolute.startswith(BASE + "."):
+                    relative = absolute[len(BASE) + 1 :]
+                    yield from ([relative] if relative in self.files else ["%s.%s" % (relative, alias.name) for alias in node.names])
 
     def packages(self) -> set[str]:
         return {package(name) for name in self.files if name.startswith((HOSTS + ".", CONTROLLER + "."))}
 
     def between_packages(self) -> set[tuple[str, str]]:
-        found = {(package(name), package(other)) for name, others in self.imports.items() for other in others}
-        return {(one, other) for one, other in found if one != other and one in self.packages()}
+        pairs = {(package(name), package(imported)) for name, others in self.imports.items() for imported in others}
+        return {(importer, imported) for importer, imported in pairs if importer != imported and importer in self.packages()}
 
     def reached(self, starts: str) -> set[str]:
-        """Whatever is imported, by however many steps, by those whose names begin so."""
+        """Return the files whose names begin with `starts`, and everything that they import directly or indirectly."""
         waiting = [name for name in self.files if name.startswith(starts)]
-        seen: set[str] = set()
+        visited: set[str] = set()
         while waiting:
             name = waiting.pop()
-            if name not in seen:
-                seen.add(name)
+            if name not in visited:
+                visited.add(name)
                 waiting += self.imports.get(name, ())
-        return seen
+        return visited
 
 
 def package(name: str) -> str:
@@ -65,33 +65,33 @@ def package(name: str) -> str:
 
 def problems(plugins: pathlib.Path) -> list[str]:
     source = Source(plugins)
-    found = ["%s isn't in LAYERS" % name for name in sorted(source.packages() - set(LAYERS))]
-    found += ["%s is in LAYERS and isn't there" % name for name in sorted(set(LAYERS) - source.packages())]
-    found += ["%s may not import %s" % pair for pair in sorted(source.between_packages()) if LAYERS.get(pair[1], ("unknown",)) >= LAYERS.get(pair[0], ())]
-    found += ["%s imports itself, by way of %s" % (name, other) for name, other in circles(source)]
+    messages = ["%s isn't in LAYERS" % name for name in sorted(source.packages() - set(LAYERS))]
+    messages += ["%s is in LAYERS and isn't there" % name for name in sorted(set(LAYERS) - source.packages())]
+    messages += ["%s may not import %s" % pair for pair in sorted(source.between_packages()) if LAYERS.get(pair[1], ("unknown",)) >= LAYERS.get(pair[0], ())]
+    messages += ["%s imports itself, by way of %s" % (name, other) for name, other in circles(source)]
     for folder in sorted({path.parent for name, path in source.files.items() if package(name) in LAYERS and name.count(".") > 1}):
         init = folder / "__init__.py"
         if not init.exists() or init.read_bytes():
-            found.append("%s is missing or not empty" % init.relative_to(plugins))
-    of_controller = {name for name in source.reached("modules.") if name.startswith(CONTROLLER)}
-    found += ["a module imports %s, which no host has" % name for name in sorted(of_controller)]
-    for_nobody = {name for name in source.files if name.startswith(HOSTS) and not name.endswith(".__init__")} - source.reached("modules.")
-    found += ["%s is imported by no module: it belongs to %s" % (name, CONTROLLER) for name in sorted(for_nobody)]
-    return found
+            messages.append("%s is missing or not empty" % init.relative_to(plugins))
+    controller_files = {name for name in source.reached("modules.") if name.startswith(CONTROLLER)}
+    messages += ["a module imports %s, which no host has" % name for name in sorted(controller_files)]
+    unused = {name for name in source.files if name.startswith(HOSTS) and not name.endswith(".__init__")} - source.reached("modules.")
+    messages += ["%s is imported by no module: it belongs to %s" % (name, CONTROLLER) for name in sorted(unused)]
+    return messages
 
 
 def circles(source: Source) -> Iterator[tuple[str, str]]:
     for name in source.files:
         for other in source.imports[name]:
-            seen, waiting = set(), [other]
+            visited, waiting = set(), [other]
             while waiting:
-                one = waiting.pop()
-                if one == name:
+                current = waiting.pop()
+                if current == name:
                     yield name, other
                     break
-                if one not in seen:
-                    seen.add(one)
-                    waiting += source.imports.get(one, ())
+                if current not in visited:
+                    visited.add(current)
+                    waiting += source.imports.get(current, ())
 
 
 def test_packages_import_only_lower_layers() -> None:
@@ -121,7 +121,7 @@ READ = "from %s.module_utils.health.read import observe\n" % BASE
         ("module_utils/health/guess.py", "", "module_utils.health.guess is imported by no module"),
     ],
 )
-def test_it_turns_red(file: str, text: str, words: str, tmp_path: pathlib.Path) -> None:
+def test_a_violation_of_the_layers_is_detected(file: str, text: str, words: str, tmp_path: pathlib.Path) -> None:
     copy = tmp_path / "plugins"
     shutil.copytree(ROOT / "plugins", copy, ignore=shutil.ignore_patterns("__pycache__"))
     path = copy / file
@@ -130,7 +130,7 @@ def test_it_turns_red(file: str, text: str, words: str, tmp_path: pathlib.Path) 
     assert [problem for problem in problems(copy) if problem.startswith(words)]
 
 
-def test_a_package_needs_its_file(tmp_path: pathlib.Path) -> None:
+def test_a_package_needs_an_init_file(tmp_path: pathlib.Path) -> None:
     copy = tmp_path / "plugins"
     shutil.copytree(ROOT / "plugins", copy, ignore=shutil.ignore_patterns("__pycache__"))
     (copy / "module_utils" / "health" / "__init__.py").unlink()

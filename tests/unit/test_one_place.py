@@ -29,14 +29,14 @@ def paths(source: str) -> Iterator[tuple[str, str]]:
             yield from ((home, node.value) for home, pattern in PATHS.items() if pattern.search(node.value))
 
 
-def test_the_paths_of_an_api_stand_in_its_file() -> None:
-    found = [
+def test_url_paths_appear_only_in_the_file_of_their_api() -> None:
+    misplaced = [
         "%s: %s belongs into %s" % (path.relative_to(ROOT), text, home)
         for path in sorted([*PLUGINS.rglob("*.py"), *ROOT.glob("roles/*/files/*.py")])
         for home, text in paths(path.read_text(encoding="utf-8"))
         if path != PLUGINS / home
     ]
-    assert found == []
+    assert misplaced == []
 
 
 @pytest.mark.parametrize(
@@ -48,12 +48,12 @@ def test_the_paths_of_an_api_stand_in_its_file() -> None:
         ('ask(node.http + "/sql")', "horaedb"),
     ],
 )
-def test_one_elsewhere_is_seen(line: str, home: str) -> None:
-    assert [where for where, _text in paths(line)] == ["module_utils/api/%s.py" % home]
+def test_a_url_path_is_detected_and_assigned_to_its_api(line: str, home: str) -> None:
+    assert [api_file for api_file, _text in paths(line)] == ["module_utils/api/%s.py" % home]
 
 
 def calls(source: str) -> Iterator[tuple[str, str]]:
-    """Each call that belongs into one file, with that file."""
+    """Yield each call that is restricted to one file, with that file."""
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, ast.Call):
             name = getattr(node.func, "attr", getattr(node.func, "id", ""))
@@ -61,10 +61,10 @@ def calls(source: str) -> Iterator[tuple[str, str]]:
                 yield CALLS[name], name
 
 
-def test_a_lock_and_a_whole_file_are_made_in_one_file() -> None:
-    found = {(str(path.relative_to(PLUGINS)), home, name) for path in PLUGINS.rglob("*.py") for home, name in calls(path.read_text(encoding="utf-8"))}
-    assert {(home, home, name) for name, home in CALLS.items()} == found
+def test_file_locks_and_atomic_writes_each_have_one_source_file() -> None:
+    call_sites = {(str(path.relative_to(PLUGINS)), home, name) for path in PLUGINS.rglob("*.py") for home, name in calls(path.read_text(encoding="utf-8"))}
+    assert {(home, home, name) for name, home in CALLS.items()} == call_sites
 
 
-def test_a_lock_elsewhere_is_seen() -> None:
+def test_a_flock_call_is_detected() -> None:
     assert list(calls("fcntl.flock(descriptor, fcntl.LOCK_EX)")) == [(CALLS["flock"], "flock")]

@@ -1,4 +1,4 @@
-"""What holds for every playbook: Ansible can list it, it knows the cluster by its groups first, and no `hosts:` decides anything."""
+"""Rules for all playbooks: Ansible can list them, they resolve the cluster's groups first, and their plays and conditions are valid."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ def plays(path: pathlib.Path, step: dict[str, Any] | None = None) -> Iterator[tu
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
-def test_the_hosts_of_groups_with_other_names_are_found_before_any_play_asks_for_ours(path: pathlib.Path) -> None:
-    """Breaks when a first play has no host under other names, and what it would have refused is done."""
+def test_every_playbook_resolves_custom_group_names_first(path: pathlib.Path) -> None:
+    """Otherwise the first play has no hosts if the groups have other names, and its checks are skipped."""
     assert next(plays(path))[0] == "find_hosts.yml"
 
 
@@ -41,62 +41,62 @@ def test_every_play_has_a_name_and_every_step_its_tasks(path: pathlib.Path) -> N
 
 
 @pytest.mark.parametrize("paths", [PLAYBOOKS, [ROOT / "site.yml"]], ids=["playbooks", "site.yml"])
-def test_all_can_be_listed_from_another_directory(paths: list[pathlib.Path], tmp_path: pathlib.Path) -> None:
-    """Breaks when a playbook of the checkout finds its roles only with the checkout's ansible.cfg. One process, because each start takes seconds."""
+def test_playbooks_can_be_listed_from_another_directory(paths: list[pathlib.Path], tmp_path: pathlib.Path) -> None:
+    """The playbooks must find their roles without the checkout's ansible.cfg. One process lists them all, because each start takes seconds."""
     (tmp_path / "empty.cfg").touch()
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment.update(ANSIBLE_CONFIG=str(tmp_path / "empty.cfg"), ANSIBLE_HOME=str(tmp_path / "home"))
     command = [sys.executable, "-m", "ansible", "playbook", "-i", str(ROOT / "inventories" / "cluster")]
     command += [*map(str, paths), "--list-hosts", "--list-tasks", "--list-tags"]
-    done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=120, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    listed = dict(part.split("\n", 1) for part in done.stdout.split("\nplaybook: ")[1:])
+    result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=120, check=False)
+    assert result.returncode == 0, result.stdout + result.stderr
+    listed = dict(part.split("\n", 1) for part in result.stdout.split("\nplaybook: ")[1:])
     assert set(listed) == set(map(str, paths))
-    for path, said in listed.items():
-        assert all(word in said for word in ("meta1", "tasks:", "TASK TAGS:")), (path, said)
+    for path, listing in listed.items():
+        assert all(word in listing for word in ("meta1", "tasks:", "TASK TAGS:")), (path, listing)
 
 
 @pytest.mark.parametrize(
     ("lives", "state", "later"),
     [(False, {"member_holds": False}, True), (False, {"member_holds": True}, False), (True, {"member_holds": False}, False), (False, {}, False)],
 )
-def test_only_a_new_cluster_is_left_before_it_has_a_leader(lives: bool, state: dict[str, bool], later: bool) -> None:
-    """Breaks when members that come back with their data are left before anybody leads: what follows asks the leader who has forgotten what."""
+def test_only_new_members_of_a_new_cluster_skip_waiting_for_a_leader(lives: bool, state: dict[str, bool], later: bool) -> None:
+    """Members that come back with their data must wait for a leader, because the next steps query the leader for forgotten shards."""
     play = next(play for _file, play in plays(ROOT / "playbooks" / "steps" / "converge.yml"))
     ready = Environment(autoescape=False).from_string(play["ready"]).render(preflight_result={"lives": lives}, preflight_host={"state": state})
     assert ready == ("port" if later else "leader")
 
 
-def test_no_template_has_a_text_that_changes_by_itself() -> None:
-    """Breaks when ansible_managed, which may have several lines or the time, gets into a file: each would be another generation."""
+def test_no_template_uses_ansible_managed() -> None:
+    """ansible_managed may contain several lines or the time, and each new value would create another generation."""
     for path in (ROOT / "roles").rglob("*.j2"):
         assert not re.search(r"\{\{[^}]*ansible_managed", path.read_text(encoding="utf-8")), path
 
 
 def conditions(value: Any) -> Iterator[str]:
-    """Every `when`, `failed_when` and the like, however deep in blocks."""
+    """Yield every `when`, `failed_when`, `changed_when` and `until`, at any depth of blocks."""
     if isinstance(value, list):
         for entry in value:
             yield from conditions(entry)
     elif isinstance(value, dict):
         for key, entry in value.items():
             if key in ("when", "failed_when", "changed_when", "until"):
-                yield from (str(one) for one in (entry if isinstance(entry, list) else [entry]))
+                yield from (str(condition) for condition in (entry if isinstance(entry, list) else [entry]))
             else:
                 yield from conditions(entry)
 
 
-def test_every_condition_can_be_read() -> None:
-    """Breaks when one has a mistake that only the run shows in which it is asked."""
-    seen = 0
+def test_every_condition_is_valid_jinja() -> None:
+    """Otherwise a syntax error only appears in a run that evaluates the condition."""
+    count = 0
     for path in (*(ROOT / "roles").glob("*/tasks/*.yml"), *(ROOT / "playbooks").rglob("*.yml")):
         for condition in conditions(yaml.safe_load(path.read_text(encoding="utf-8"))):
-            seen += 1
+            count += 1
             try:
                 Environment(autoescape=True).parse("{{ %s }}" % condition)
             except TemplateSyntaxError as error:
                 raise AssertionError("%s: %s: %s" % (path.relative_to(ROOT), condition, error)) from error
-    assert seen > 50
+    assert count > 50
 
 
 def test_steps_that_take_a_host_down_run_the_operators_hooks() -> None:

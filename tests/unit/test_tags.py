@@ -24,7 +24,7 @@ VALIDATED = "data nodes: db1, db2, db3"
 
 
 def play(folder: pathlib.Path, playbook: str, *options: str) -> tuple[int, bool]:
-    """The exit code, and whether the inventory was validated."""
+    """Return the exit code, and whether the inventory was validated."""
     (folder / "empty.cfg").touch()
     (folder / "importing.yml").write_text(IMPORTING)
     program = folder / "program"
@@ -32,8 +32,8 @@ def play(folder: pathlib.Path, playbook: str, *options: str) -> tuple[int, bool]
     programs = "horaemeta_binary=%s horaedb_binary=%s" % (program, program)
     environment = {**os.environ, "ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".collections")}
     command = [sys.executable, "-m", "ansible", "playbook", "-i", str(ROOT / "inventories" / "cluster"), playbook, "-e", programs, *options]
-    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, timeout=120, check=False)
-    return done.returncode, VALIDATED in done.stdout
+    result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, timeout=120, check=False)
+    return result.returncode, VALIDATED in result.stdout
 
 
 @pytest.mark.parametrize(
@@ -41,13 +41,12 @@ def play(folder: pathlib.Path, playbook: str, *options: str) -> tuple[int, bool]
     [(str(ROOT / "playbooks" / "validate.yml"), "--tags"), ("horaedb.cluster.validate", "--skip-tags"), ("horaedb.cluster.bundle", "--tags")],
 )
 def test_tags_that_match_no_task_are_refused(playbook: str, option: str, tmp_path: pathlib.Path) -> None:
-    """Breaks when `backup.yml --tags backup` saves nothing and succeeds."""
+    """Otherwise `backup.yml --tags backup` saves nothing and succeeds."""
     assert play(tmp_path, playbook, option, "backup") == (2, False)
 
 
 @pytest.mark.parametrize(("option", "validated"), [("--tags", False), ("--skip-tags", True)])
-def test_a_playbook_that_imports_ours_has_tags_of_its_own(option: str, validated: bool, tmp_path: pathlib.Path) -> None:
-    """Breaks when the tags of another part of a site's playbook make ours fail."""
+def test_an_importing_playbook_may_use_its_own_tags(option: str, validated: bool, tmp_path: pathlib.Path) -> None:
     assert play(tmp_path, "importing.yml", option, "monitoring") == (0, validated)
 
 

@@ -27,7 +27,7 @@ BROKEN = {
 
 
 class Controller:
-    """Its ssh notes that it was called, and fails."""
+    """A controller whose ssh records that it was called, and then fails."""
 
     def __init__(self, folder: pathlib.Path) -> None:
         self._called = folder / "called"
@@ -39,7 +39,7 @@ class Controller:
         self._variables = "horaemeta_binary=%s horaedb_binary=%s" % (program, program)
 
     def play(self, playbook: str, *extra: str, options: tuple[str, ...] = ()) -> subprocess.CompletedProcess[str]:
-        variables = [argument for one in (self._variables, *extra) for argument in ("-e", one)]
+        variables = [argument for assignment in (self._variables, *extra) for argument in ("-e", assignment)]
         command = [sys.executable, "-m", "ansible", "playbook", "-i", str(ROOT / "inventories" / "cluster"), str(ROOT / playbook), *variables, *options]
         environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".collections"), "ANSIBLE_SSH_EXECUTABLE": str(self._ssh)}
         return subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, timeout=120, check=False)
@@ -53,37 +53,37 @@ def controller(tmp_path: pathlib.Path) -> Controller:
     return Controller(tmp_path)
 
 
-def test_a_good_inventory_is_described(controller: Controller) -> None:
-    """Breaks when validate.yml ends well without having judged anything."""
-    done = controller.play("playbooks/validate.yml")
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert "data nodes: db1, db2, db3" in done.stdout
+def test_a_valid_inventory_is_summarized_without_a_connection(controller: Controller) -> None:
+    """The summary proves that validate.yml checked the inventory."""
+    result = controller.play("playbooks/validate.yml")
+    assert result.returncode == 0, result.stdout + result.stderr
+    assert "data nodes: db1, db2, db3" in result.stdout
     assert not controller.has_connected()
 
 
 @pytest.mark.parametrize("playbook", ["playbooks/validate.yml", "site.yml"])
 def test_all_mistakes_are_reported_before_any_connection(controller: Controller, tmp_path: pathlib.Path, playbook: str) -> None:
-    """Breaks when a kind of rule isn't called, when one mistake hides another, or when unreachable hosts hide the mistakes."""
+    """Every kind of rule must run. Neither another mistake nor an unreachable host may hide a mistake."""
     (tmp_path / "hosts.yml").write_text("horeadb: {hosts: {spare: }}")
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
     for name in ("all.yml", "all/more.yml"):
         (tmp_path / "group_vars" / name).write_text("horaedb_http_port: 5440")
-    done = controller.play(playbook, *BROKEN.values(), options=("-i", str(tmp_path / "hosts.yml"), "-i", "/nowhere/hosts.yml"))
-    assert done.returncode != 0
+    result = controller.play(playbook, *BROKEN.values(), options=("-i", str(tmp_path / "hosts.yml"), "-i", "/nowhere/hosts.yml"))
+    assert result.returncode != 0
     for rule in (*BROKEN, "inventory.group", "inventory.hidden", "inventory.unread"):
-        assert "[%s]" % rule in done.stdout + done.stderr, done.stdout + done.stderr
+        assert "[%s]" % rule in result.stdout + result.stderr, result.stdout + result.stderr
     assert not controller.has_connected()
 
 
-def test_site_connects_when_nothing_is_wrong(controller: Controller) -> None:
-    """Breaks when the two tests above prove nothing, because ssh isn't what connects."""
+def test_site_connects_if_the_inventory_is_valid(controller: Controller) -> None:
+    """Control for the two tests above: they prove nothing unless Ansible connects through the fake ssh."""
     assert controller.play("site.yml").returncode != 0
     assert controller.has_connected()
 
 
 def test_a_member_that_is_still_in_the_inventory_is_not_removed(controller: Controller) -> None:
-    """Breaks when the dead host of such a member makes remove_member.yml fail before it names the next step."""
-    done = controller.play("playbooks/remove_member.yml", "horaemeta_remove=meta3")
-    assert done.returncode != 0
-    assert "group horaemeta" in done.stdout + done.stderr, done.stdout + done.stderr
+    """The member's host may be dead, so remove_member.yml must name the next step before it connects."""
+    result = controller.play("playbooks/remove_member.yml", "horaemeta_remove=meta3")
+    assert result.returncode != 0
+    assert "group horaemeta" in result.stdout + result.stderr, result.stdout + result.stderr
     assert not controller.has_connected()

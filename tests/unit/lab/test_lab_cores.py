@@ -1,4 +1,4 @@
-"""Releases of ansible-core, and the Python of each."""
+"""The tested releases of ansible-core, and the Python for each."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ NO_PYTHON = Core("2.99.0", (3, venvs.NEWEST_MINOR + 1))
 
 @pytest.fixture(autouse=True)
 def distribution(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Iterator[pathlib.Path]:
-    """Where this machine has no Python of its distribution, until a test puts one there."""
+    """The path of the distribution's Python. The file doesn't exist until a test creates it."""
     path = tmp_path / "distribution" / "python3"
     monkeypatch.setattr(venvs, "DISTRIBUTION", path)
     venvs.find_python.cache_clear()
@@ -32,7 +32,7 @@ def distribution(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Ite
 
 @pytest.fixture
 def old(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pathlib.Path:
-    """A machine whose own Python is too old; the folder is all that PATH has, besides what a shell script needs."""
+    """Fake a machine whose own Python is too old, and return the only folder in which programs are looked up."""
     monkeypatch.setattr(venvs, "sys", types.SimpleNamespace(version_info=(3, 9, 2), executable="/old/python3"))
     folder = tmp_path / "shims"
     folder.mkdir()
@@ -47,12 +47,12 @@ def program(path: pathlib.Path, code: int) -> str:
     return str(path)
 
 
-def test_a_python_that_is_new_enough_is_used_itself() -> None:
+def test_the_running_python_is_used_if_it_is_new_enough() -> None:
     assert venvs.find_python((3, 9)) == sys.executable
 
 
-def test_the_distribution_s_python_goes_first_where_it_can(distribution: pathlib.Path) -> None:
-    """Breaks when everything takes longer on a Python that a version manager compiled, or waits for one that makes no environments."""
+def test_the_distributions_python_is_preferred_if_it_works(distribution: pathlib.Path) -> None:
+    """A Python compiled by a version manager is slower. The distribution's Python is skipped if it can't create environments."""
     program(distribution, 1)
     assert venvs.find_python((3, 9)) == sys.executable
     program(distribution, 0)
@@ -60,8 +60,8 @@ def test_the_distribution_s_python_goes_first_where_it_can(distribution: pathlib
     assert venvs.find_python((3, 9)) == str(distribution)
 
 
-def test_the_newest_python_that_makes_environments_is_found(old: pathlib.Path) -> None:
-    """Breaks when Debian's python3.13 without python3-venv keeps a core from being tried with python3.12."""
+def test_the_newest_python_that_can_create_environments_is_chosen(old: pathlib.Path) -> None:
+    """Debian's python3.13 without python3-venv must not prevent a test with python3.12."""
     assert venvs.find_python((3, 12)) is None
     venvs.find_python.cache_clear()
     program(old / "python3.13", 1)
@@ -70,47 +70,46 @@ def test_the_newest_python_that_makes_environments_is_found(old: pathlib.Path) -
     assert venvs.find_python((3, 12)) == usable
 
 
-def test_a_python_of_pyenv_that_is_not_chosen_is_found(old: pathlib.Path) -> None:
-    """Breaks when a name on PATH that doesn't start is taken for a Python, or for the lack of one."""
+def test_an_inactive_pyenv_python_is_found_behind_its_shim(old: pathlib.Path) -> None:
+    """A shim on PATH that fails to start is not a usable Python, but the version may still be installed."""
     program(old / "python3.12", 127)
-    behind = program(old.parent / "versions" / "3.12.1" / "bin" / "python3.12", 0)
-    assert venvs.find_python((3, 12)) == behind
+    installed = program(old.parent / "versions" / "3.12.1" / "bin" / "python3.12", 0)
+    assert venvs.find_python((3, 12)) == installed
 
 
-def test_a_core_without_its_python_is_said_not_to_be_tried(
+def test_a_core_without_its_python_is_reported_as_not_tried(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: pathlib.Path
 ) -> None:
-    """Breaks when a run that tried one release looks like one that tried all."""
+    """A run that tested one release must not look like a run that tested all."""
     monkeypatch.setattr(cores, "OTHERS", (NO_PYTHON,))
     context = Context(tmp_path, {}, tmp_path, time.monotonic() + 9)
     cores.ensure()
     assert list(cores.contexts(context)) == []
-    wanted = f"3.{venvs.NEWEST_MINOR + 1}"
-    assert capsys.readouterr().out == f"ansible-core 2.99.0 is not tried: it needs Python {wanted} or newer, and PATH has none\n"
+    needed_version = f"3.{venvs.NEWEST_MINOR + 1}"
+    assert capsys.readouterr().out == f"ansible-core 2.99.0 is not tried: it needs Python {needed_version} or newer, and PATH has none\n"
 
 
-def test_a_core_is_tried_with_its_own_programs(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
-    """Breaks when ansible-playbook of the tests' own environment stands for every release."""
+def test_each_core_runs_from_its_own_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    """Otherwise the ansible-playbook of the test environment would stand in for every release."""
     monkeypatch.setattr(cores, "CACHE", tmp_path)
     monkeypatch.setattr(cores, "OTHERS", (Core("2.99.0", (3, 9)),))
-    asked: list[tuple[object, ...]] = []
-    monkeypatch.setattr(venvs, "ensure", lambda *arguments: asked.append(arguments))
+    calls: list[tuple[object, ...]] = []
+    monkeypatch.setattr(venvs, "ensure", lambda *arguments: calls.append(arguments))
     cores.ensure()
-    [[venv, python, requirements, pin]] = asked
+    [[venv, python, requirements, pin]] = calls
     assert (python, requirements, pin) == (sys.executable, ROOT / "requirements.txt", "ansible-core==2.99.0")
-    [other] = cores.contexts(Context(tmp_path / "bin", {"PATH": f"{tmp_path}/bin:/usr/bin"}, tmp_path, time.monotonic() + 9))
-    assert other.bin_folder == pathlib.Path(str(venv)) / "bin"
-    assert other.variables["PATH"] == f"{other.bin_folder}:/usr/bin"
+    [core_context] = cores.contexts(Context(tmp_path / "bin", {"PATH": f"{tmp_path}/bin:/usr/bin"}, tmp_path, time.monotonic() + 9))
+    assert core_context.bin_folder == pathlib.Path(str(venv)) / "bin"
+    assert core_context.variables["PATH"] == f"{core_context.bin_folder}:/usr/bin"
 
 
-def test_every_release_that_is_allowed_is_tried() -> None:
-    """Breaks when requirements.txt allows a release of ansible-core that no run has, or refuses one that is promised."""
+def test_the_tested_core_releases_are_exactly_the_allowed_ones() -> None:
     [allowed] = [Requirement(line) for line in cores.REQUIREMENTS.read_text().splitlines() if line.startswith("ansible-core")]
     [pinned] = re.findall(r"^ansible-core==(.+)$", (ROOT / "requirements-test.txt").read_text(), re.MULTILINE)
-    tried = [pinned, *(core.version for core in cores.OTHERS)]
-    assert [version for version in tried if not allowed.specifier.contains(version)] == []
+    tested = [pinned, *(core.version for core in cores.OTHERS)]
+    assert [version for version in tested if not allowed.specifier.contains(version)] == []
     releases = {f"2.{minor}" for minor in range(99) if allowed.specifier.contains(f"2.{minor}.99")}
-    assert {version.rsplit(".", 1)[0] for version in tried} == releases
+    assert {version.rsplit(".", 1)[0] for version in tested} == releases
     assert min(releases) in (ROOT / "meta" / "runtime.yml").read_text()
 
 

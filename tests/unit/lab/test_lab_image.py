@@ -1,4 +1,4 @@
-"""The image: from which sources, named after what."""
+"""The image: its apt sources and its name."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def lines(name: str, text: str, wanted: str = "bookworm") -> list[str]:
     return [source.line() for source in apt.for_distro(apt.parse(name, text), "bookworm", wanted)]
 
 
-def test_deb822_sources_of_the_release_are_taken_and_others_are_not() -> None:
+def test_only_deb822_sources_of_the_release_are_used() -> None:
     key = "[signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] "
     assert lines("debian.sources", DEB822) == [
         f"deb {key}http://mirror.example.com/debian bookworm main",
@@ -70,14 +70,14 @@ def test_deb822_sources_of_the_release_are_taken_and_others_are_not() -> None:
     ]
 
 
-def test_one_line_sources_of_the_release_are_taken_and_others_are_not() -> None:
+def test_only_one_line_sources_of_the_release_are_used() -> None:
     assert lines("sources.list", ONE_LINE) == [
         "deb http://mirror.example.com/debian bookworm main",
         "deb [arch=amd64 trusted=yes] http://mirror.example.com/debian bookworm-updates main",
     ]
 
 
-def test_the_same_mirror_is_asked_for_another_release() -> None:
+def test_the_same_mirror_is_used_for_another_release() -> None:
     assert lines("sources.list", ONE_LINE, "trixie") == [
         "deb http://mirror.example.com/debian trixie main",
         "deb [arch=amd64 trusted=yes] http://mirror.example.com/debian trixie-updates main",
@@ -94,7 +94,7 @@ def test_a_machine_that_is_not_debian_leaves_the_mirror_to_mmdebstrap(monkeypatc
     assert sources == ""
 
 
-def test_the_name_follows_the_recipe(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_image_tag_changes_with_the_recipe(monkeypatch: pytest.MonkeyPatch) -> None:
     names = {recipe.tag(distro) for distro in recipe.DISTROS}
     assert len(names) == len(recipe.DISTROS)
     monkeypatch.setattr(recipe, "PACKAGES", (*recipe.PACKAGES, "one-more"))

@@ -1,4 +1,4 @@
-"""Whether this machine can run a real Kafka, and what is said where it can't."""
+"""Whether this machine can run a real Kafka, and the message if it can't."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ def path(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> pathlib.Pat
 
 
 @pytest.mark.parametrize("java", [None, "echo 'openjdk version \"11.0.22\" 2024-01-16' >&2", "exit 1"])
-def test_without_a_recent_java_it_is_a_double(path: pathlib.Path, capsys: pytest.CaptureFixture[str], java: str | None) -> None:
-    """Breaks when a machine without a JVM, or with one that Kafka doesn't start on, has to have one."""
+def test_without_a_recent_java_the_tests_use_a_fake_broker(path: pathlib.Path, capsys: pytest.CaptureFixture[str], java: str | None) -> None:
+    """A machine without a JVM, or with a JVM too old for Kafka, must still be able to run the tests."""
     program(path, "mvn", "exit 1")
     if java:
         program(path, "java", java)
@@ -35,7 +35,7 @@ def test_without_a_recent_java_it_is_a_double(path: pathlib.Path, capsys: pytest
     assert not kafka.can_run()
 
 
-def test_it_is_fetched_once_and_announced(path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_kafka_is_downloaded_once_with_a_message(path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
     program(path, "java", "echo 'openjdk version \"17.0.15\" 2025-04-15' >&2")
     program(path, "mvn", 'test -f pom.xml || exit 1; for word in "$@"; do case $word in -DoutputDirectory=*) /bin/mkdir "${word#*=}";; esac; done')
     assert not kafka.can_run()
@@ -47,11 +47,11 @@ def test_it_is_fetched_once_and_announced(path: pathlib.Path, capsys: pytest.Cap
     assert capsys.readouterr().out == ""
 
 
-def test_jars_that_cannot_be_fetched_are_no_failure(path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Breaks when everything else isn't tested because a mirror is down."""
+def test_a_failed_download_falls_back_to_the_fake_broker(path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """A mirror that is down must not block all other tests."""
     program(path, "java", "echo 'openjdk version \"17.0.15\" 2025-04-15' >&2")
     program(path, "mvn", "echo 'mirror is down' >&2; exit 1")
     kafka.ensure()
-    said = capsys.readouterr().out
-    assert "the tests use a fake broker" in said and "mirror is down" in said
+    output = capsys.readouterr().out
+    assert "the tests use a fake broker" in output and "mirror is down" in output
     assert not kafka.can_run()

@@ -1,4 +1,4 @@
-"""What counts as a green run."""
+"""The rules for a successful test run."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def test_cases_are_counted_over_all_reports(tmp_path: pathlib.Path) -> None:
         (Counts(passed=3), "its time was over", "its time was over"),
     ],
 )
-def test_a_stage_is_judged_by_what_ran(counts: Counts | None, problem: str | None, verdict: str | None) -> None:
+def test_a_stage_fails_on_errors_failed_tests_or_no_tests(counts: Counts | None, problem: str | None, verdict: str | None) -> None:
     assert reports.judge("unit", 1.0, counts, problem).problem == verdict
 
 
@@ -59,12 +59,11 @@ def test_the_closing_line_never_hides_a_failure(outcomes: list[Outcome], line: s
     assert reports.closing_line(outcomes) == line
 
 
-def test_what_was_skipped_is_named_with_its_reason(tmp_path: pathlib.Path) -> None:
-    """Breaks when a test that didn't run is a number, and nobody learns which it was."""
+def test_skipped_tests_are_listed_with_their_reason(tmp_path: pathlib.Path) -> None:
     (tmp_path / "one.xml").write_text(REPORT)
-    found = reports.skips(tmp_path.glob("*.xml"))
-    assert found == [Skip("d", "not today")]
-    assert reports.table([Outcome("unit", 1, Counts(passed=1, skipped=1), None, found)], {}).splitlines()[-1] == "skipped in unit: d: not today"
+    skips = reports.skips(tmp_path.glob("*.xml"))
+    assert skips == [Skip("d", "not today")]
+    assert reports.table([Outcome("unit", 1, Counts(passed=1, skipped=1), None, skips)], {}).splitlines()[-1] == "skipped in unit: d: not today"
 
 
 @pytest.mark.parametrize(
@@ -75,15 +74,15 @@ def test_what_was_skipped_is_named_with_its_reason(tmp_path: pathlib.Path) -> No
         ("%s: a clock of its own" % reports.ONLY_SIMULATORS, False, 1),
     ],
 )
-def test_a_scenario_leaves_out_what_only_simulators_play_and_nothing_else(reason: str, real: bool, wrong: int) -> None:
-    """Breaks when a scenario is green without the test that would have been red."""
-    left = reports.left_out([Skip("a", reason)], real)
-    assert len(left) == wrong
-    said = reports.judge("molecule:guards", 1, Counts(passed=3, skipped=1), None, [Skip("a", reason)], left).problem
-    assert said == ("1 tests were skipped that have to run" if wrong else None)
+def test_only_simulator_tests_may_be_skipped_and_only_on_real_daemons(reason: str, real: bool, wrong: int) -> None:
+    """Otherwise a scenario could pass by skipping the test that would have failed."""
+    wrongly_skipped = reports.left_out([Skip("a", reason)], real)
+    assert len(wrongly_skipped) == wrong
+    problem = reports.judge("molecule:guards", 1, Counts(passed=3, skipped=1), None, [Skip("a", reason)], wrongly_skipped).problem
+    assert problem == ("1 tests were skipped that have to run" if wrong else None)
 
 
-def test_each_pytest_run_leaves_a_report_of_its_own(tmp_path: pathlib.Path) -> None:
+def test_each_pytest_run_writes_its_own_report(tmp_path: pathlib.Path) -> None:
     (tmp_path / "test_one.py").write_text("def test_one():\n    assert True\n")
     folder = tmp_path / "reports"
     folder.mkdir()
@@ -94,8 +93,7 @@ def test_each_pytest_run_leaves_a_report_of_its_own(tmp_path: pathlib.Path) -> N
     assert reports.count(folder.glob("*.xml")) == Counts(passed=2)
 
 
-def test_a_second_try_makes_no_failure_good() -> None:
-    """Breaks when what fails now and then is called green."""
+def test_a_test_that_passes_only_on_retry_fails_the_stage() -> None:
     outcome = reports.judge("unit", 1.0, Counts(passed=2), None, unsteady=["test_one.py::test_once: a hiccup"])
     assert outcome.problem == "1 tests failed at first" and outcome.failures == 1
 
@@ -108,18 +106,18 @@ def test_a_second_try_makes_no_failure_good() -> None:
         ("assert 2 == 0\n" + "TASK [x]\n" * 500 + "PLAY RECAP", "PLAY RECAP"),
     ],
 )
-def test_a_long_failure_is_told_where_it_counts(words: str, shown: str) -> None:
-    """Breaks when the one line that CI keeps of a failed playbook has its first tasks, and not what it failed of."""
-    told = pytest_report.shortened(words)
-    assert told.startswith(words.split()[0]) and shown in told and len(told) < 1000 and "\n" not in told
+def test_a_shortened_failure_keeps_its_cause(words: str, shown: str) -> None:
+    """CI keeps one line of a failed playbook. That line must show the cause, not the first tasks."""
+    summary = pytest_report.shortened(words)
+    assert summary.startswith(words.split()[0]) and shown in summary and len(summary) < 1000 and "\n" not in summary
 
 
 @pytest.mark.parametrize("workers", [(), ("-n", "2")])
 @pytest.mark.parametrize("real", [False, True])
-def test_a_test_that_fails_has_a_second_try_and_is_named(
+def test_failed_tests_are_retried_and_listed_except_on_real_daemons(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, real: bool, workers: Sequence[str]
 ) -> None:
-    """Breaks when a moment in which the machine stood still is a finding, when a finding is not, or when nobody learns of the first try."""
+    """The retry distinguishes a stalled machine from a real failure. The first attempt must still be reported."""
     (tmp_path / "test_one.py").write_text(
         "import pathlib\n"
         "def test_once():\n    seen = pathlib.Path(__file__).with_suffix('.seen')\n    known = seen.exists()\n    seen.touch()\n    assert known, 'a hiccup'\n"
@@ -127,17 +125,17 @@ def test_a_test_that_fails_has_a_second_try_and_is_named(
     )
     folder = tmp_path / "reports"
     folder.mkdir()
-    # This test has a second try itself, where `make test` runs it.
+    # `make test` enables retries for this test too, and the inner run must not inherit them.
     monkeypatch.delenv("PYTEST_ADDOPTS", raising=False)
     environment = {**os.environ, **reports.variables(folder, real)}
-    done = subprocess.run([sys.executable, "-m", "pytest", "-q", *workers, str(tmp_path)], cwd=tmp_path, env=environment, check=False, capture_output=True)
-    assert done.returncode == 1 and (folder / reports.FAILED).exists()
+    result = subprocess.run([sys.executable, "-m", "pytest", "-q", *workers, str(tmp_path)], cwd=tmp_path, env=environment, check=False, capture_output=True)
+    assert result.returncode == 1 and (folder / reports.FAILED).exists()
     assert reports.count(folder.glob("*.xml")) == (Counts(failed=2) if real else Counts(passed=1, failed=1))
-    said = done.stdout.decode()
-    assert ("test_one.py::test_once, the first try" in said and said.count("assert known, 'a hiccup'") == 1) is not real
-    named = sorted(reports.unsteady(folder))
-    assert [line.split(": ")[0] for line in named] == ([] if real else ["test_one.py::test_always", "test_one.py::test_once"])
-    assert [why in line for line, why in zip(named, ("a finding", "a hiccup"), strict=False)] == [True] * len(named)
+    output = result.stdout.decode()
+    assert ("test_one.py::test_once, the first try" in output and output.count("assert known, 'a hiccup'") == 1) is not real
+    retried = sorted(reports.unsteady(folder))
+    assert [line.split(": ")[0] for line in retried] == ([] if real else ["test_one.py::test_always", "test_one.py::test_once"])
+    assert [why in line for line, why in zip(retried, ("a finding", "a hiccup"), strict=False)] == [True] * len(retried)
 
 
 @pytest.mark.parametrize(
@@ -150,11 +148,11 @@ def test_a_test_that_fails_has_a_second_try_and_is_named(
         ("nothing to be done", 0, 1),
     ],
 )
-def test_the_ci_script_believes_only_tests_that_ran(tmp_path: pathlib.Path, last_line: str, make_code: int, code: int) -> None:
+def test_the_ci_script_succeeds_only_if_tests_ran_and_passed(tmp_path: pathlib.Path, last_line: str, make_code: int, code: int) -> None:
     make = tmp_path / "make"
     make.write_text(f"#!/bin/sh\necho \"called: $*\"\necho '{last_line}'\nexit {make_code}\n")
     make.chmod(0o755)
     environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}", "LAB_DEADLINE": ""}
-    done = subprocess.run([ROOT / ".ci" / "run"], env=environment, capture_output=True, text=True, check=False)
-    assert ("called: test-all" in done.stdout and done.stdout.endswith("24 passed, 0 failed, 0 skipped\n")) == (code == 0)
-    assert done.returncode == code
+    result = subprocess.run([ROOT / ".ci" / "run"], env=environment, capture_output=True, text=True, check=False)
+    assert ("called: test-all" in result.stdout and result.stdout.endswith("24 passed, 0 failed, 0 skipped\n")) == (code == 0)
+    assert result.returncode == code

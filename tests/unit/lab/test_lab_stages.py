@@ -1,4 +1,4 @@
-"""The stages: which are chosen, how they end, what is left behind when their time is over."""
+"""The stages: their selection, their results, and the cleanup after a timeout."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def runs_nothing(_context: Context) -> None:
 
 @pytest.fixture
 def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.MonkeyPatch:
-    """The runner without an environment to install and without a checkout to write into."""
+    """Patch the runner so that it installs no environment and writes nothing into the checkout."""
     monkeypatch.setattr(environment, "ensure", lambda *_: pathlib.Path(sys.executable).parent)
     monkeypatch.setattr(testing, "REPORTS", tmp_path)
     monkeypatch.setattr("signal.signal", lambda *_: None)
@@ -69,7 +69,7 @@ def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.Mon
         (runs_nothing, False, 1, ["FAILED: not one test ran", "not run"], "0 passed, 1 failed, 0 skipped"),
     ],
 )
-def test_the_run_ends_as_its_stages_did(
+def test_the_exit_code_and_summary_reflect_the_stages(
     bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], first: object, keep_going: bool, code: int, rows: list[str], closing: str
 ) -> None:
     bench.setattr(stages, "every_stage", lambda: [Stage("one", first, 9), Stage("two", passes, 9)])  # type: ignore[arg-type]
@@ -79,44 +79,44 @@ def test_the_run_ends_as_its_stages_did(
     assert lines[-1] == closing
 
 
-def test_what_measures_runs_alone_but_for_one_that_gets_what_it_leaves(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    """Breaks when everything takes an hour again, when two outputs are mixed, when two measure at once, or when the other one has the same priority."""
-    meeting, at_work, niceness = threading.Barrier(2, timeout=20), [], "import os; print('niceness', os.nice(0))"
+def test_measuring_stages_run_one_at_a_time_beside_a_low_priority_stage(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    """Running every stage in sequence took an hour. The outputs of parallel stages must not be mixed."""
+    barrier, at_work, niceness = threading.Barrier(2, timeout=20), [], "import os; print('niceness', os.nice(0))"
 
     def measures(context: Context) -> None:
         passes(context)
         assert at_work == []
         at_work.append("measures")
-        meeting.wait()
+        barrier.wait()
         context.call(sys.executable, "-c", niceness)
         at_work.remove("measures")
 
     def beside(context: Context) -> None:
         passes(context)
-        meeting.wait()
+        barrier.wait()
         context.call(sys.executable, "-c", niceness)
 
     chosen = [Stage("a", beside, 30, beside=True), Stage("one", measures, 30), Stage("b", beside, 30, beside=True), Stage("two", measures, 30)]
     bench.setattr(stages, "every_stage", lambda: chosen)
     assert testing.run([], False) == 0
-    shown = capsys.readouterr().out
-    own = os.nice(0)
-    for stage, expected in (("a", own + priority.NICENESS), ("b", own + priority.NICENESS), ("one", own), ("two", own)):
-        piece = shown.split("\n=== %s\n" % stage)[1]
+    output = capsys.readouterr().out
+    base_niceness = os.nice(0)
+    for stage, expected in (("a", base_niceness + priority.NICENESS), ("b", base_niceness + priority.NICENESS), ("one", base_niceness), ("two", base_niceness)):
+        piece = output.split("\n=== %s\n" % stage)[1]
         niceness, end = piece.splitlines()[1:3]
-        assert niceness == "niceness %d" % min(19, expected) and end.startswith("=== %s: ok (" % stage), shown
-    assert shown.splitlines()[-1] == "4 passed, 0 failed, 0 skipped"
+        assert niceness == "niceness %d" % min(19, expected) and end.startswith("=== %s: ok (" % stage), output
+    assert output.splitlines()[-1] == "4 passed, 0 failed, 0 skipped"
 
 
-def test_a_slow_machine_leaves_out_what_could_not_end_in_time_and_says_so(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    """Breaks when a slow machine is red for being slow, when it is green without the tests that always run, or when one that is named is left out."""
+def test_a_stage_without_enough_time_left_is_skipped_and_reported(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    """A slow machine must not fail for being slow. Mandatory stages and stages requested by name always run."""
     bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
     chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, min_seconds_left=50), Stage("long", passes, 30, beside=True, min_seconds_left=120)]
     bench.setattr(stages, "every_stage", lambda: chosen)
     assert testing.run([], False) == 0
-    shown = capsys.readouterr().out.splitlines()
-    assert shown[-1] == "2 passed, 0 failed, 1 skipped"
-    [left_out] = [line for line in shown if "not run" in line]
+    lines = capsys.readouterr().out.splitlines()
+    assert lines[-1] == "2 passed, 0 failed, 1 skipped"
+    [left_out] = [line for line in lines if "not run" in line]
     assert left_out.startswith("long ") and left_out.endswith("python3 -m lab test long")
     assert testing.run(["fits", "long"], False) == 0
     assert capsys.readouterr().out.splitlines()[-1] == "2 passed, 0 failed, 0 skipped"
@@ -147,20 +147,20 @@ def test_each_stage_is_in_one_suite() -> None:
 def test_a_stage_that_this_checkout_cannot_run_is_skipped_with_its_reason(
     bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: pathlib.Path
 ) -> None:
-    """Breaks when the tests fail in a clone without the history that the scenario releases needs, or leave that out without a reason."""
+    """The releases scenario needs git history that a clone may not have."""
     bench.setattr(releases, "ROOT", tmp_path)
     reason = releases.missing()
     assert reason
     bench.setattr(stages, "every_stage", lambda: [Stage("one", passes, 9), Stage("releases", fails, 9, unable=reason)])
     assert testing.run([], False) == 0
-    shown = capsys.readouterr().out.splitlines()
-    assert [line.endswith(reason) for line in shown if line.startswith("releases ")] == [True]
-    assert shown[-1] == "1 passed, 0 failed, 1 skipped"
+    lines = capsys.readouterr().out.splitlines()
+    assert [line.endswith(reason) for line in lines if line.startswith("releases ")] == [True]
+    assert lines[-1] == "1 passed, 0 failed, 1 skipped"
 
 
 @pytest.mark.parametrize("shared", ["1", "0", None])
-def test_niceness_counts_between_sessions_too(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, shared: str | None) -> None:
-    """Breaks when a kernel that shares processors by session gives one that runs beside as much as one that measures, or stays as it was told."""
+def test_autogroup_scheduling_is_disabled_and_then_restored(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, shared: str | None) -> None:
+    """A kernel that shares processors by session would give a low-priority stage as much time as a measuring stage."""
     setting = tmp_path / "sched_autogroup_enabled"
     if shared:
         setting.write_text(shared + "\n")
@@ -171,22 +171,22 @@ def test_niceness_counts_between_sessions_too(monkeypatch: pytest.MonkeyPatch, t
     assert setting.exists() == bool(shared) and (not shared or setting.read_text().strip() == shared)
 
 
-def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    meeting, ended = threading.Barrier(2, timeout=20), threading.Event()
+def test_a_failed_stage_keeps_waiting_stages_from_starting(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    barrier, ended = threading.Barrier(2, timeout=20), threading.Event()
 
     def fails_first(context: Context) -> None:
-        meeting.wait()
+        barrier.wait()
         fails(context)
 
     def goes_on(context: Context) -> None:
         passes(context)
-        meeting.wait()
+        barrier.wait()
         assert ended.wait(20)
 
     def shown(text: str) -> None:
         print(text)
         if "=== a: FAILED" in text:
-            # The other lane has to be at work when this one looks what is left.
+            # The other lane must still be busy when this lane looks for its next stage.
             threading.Timer(0.5, ended.set).start()
 
     bench.setattr(testing, "announce", shown)
@@ -196,8 +196,8 @@ def test_a_stage_that_fails_keeps_the_waiting_ones_from_beginning(bench: pytest.
     assert [line.split()[0] for line in capsys.readouterr().out.splitlines() if line.endswith("not run")] == ["c", "d"]
 
 
-def test_a_crash_is_explained_where_everybody_looks(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    """Breaks when a log of thousands of lines has to be searched, or was cut, to learn why a stage ended that has no failed test."""
+def test_a_crash_is_explained_in_the_final_summary(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    """A crashed stage has no failed test, and its log may be thousands of lines long or truncated."""
     crash = "import faulthandler, os; faulthandler.enable(); print('words ' * 999); os.kill(os.getpid(), 11)"
     bench.setattr(stages, "every_stage", lambda: [Stage("a", lambda context: context.call(sys.executable, "-c", crash), 30), Stage("b", passes, 30)])
     assert testing.run([], True) == 1
@@ -207,8 +207,8 @@ def test_a_crash_is_explained_where_everybody_looks(bench: pytest.MonkeyPatch, c
     assert [line for line in end if line.startswith('last words of a:   File "<string>", line 1 in <module>')], end
 
 
-def test_a_command_in_a_lane_ends_with_everything_else(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
-    """Breaks when Ctrl-C ends the main thread and waits for what the others have started."""
+def test_a_running_command_is_ended_when_the_run_stops(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    """Otherwise Ctrl-C ends the main thread and then waits for the commands of the other threads."""
     monkeypatch.setattr(watched, "stopped", threading.Event())
     threading.Timer(1, watched.stopped.set).start()
     with pytest.raises(LabError, match="stopped with everything else"):
@@ -216,8 +216,8 @@ def test_a_command_in_a_lane_ends_with_everything_else(monkeypatch: pytest.Monke
 
 
 @pytest.mark.parametrize(("before", "heard"), [(signal.SIG_DFL, True), (signal.SIG_IGN, False)])
-def test_a_lost_terminal_ends_everything_unless_it_is_ignored(monkeypatch: pytest.MonkeyPatch, before: signal.Handlers, heard: bool) -> None:
-    """Breaks when stages go on without a runner, when the second signal cuts their end off, or when nohup has no effect."""
+def test_sighup_stops_the_run_unless_it_is_ignored(monkeypatch: pytest.MonkeyPatch, before: signal.Handlers, heard: bool) -> None:
+    """Stages must not continue without the runner, a second signal must not interrupt their cleanup, and nohup must work."""
     handlers: dict[int, object] = {signal.SIGHUP: before}
     monkeypatch.setattr("signal.getsignal", handlers.get)
     monkeypatch.setattr("signal.signal", handlers.__setitem__)
@@ -235,16 +235,16 @@ def test_reports_of_an_earlier_run_do_not_count(bench: pytest.MonkeyPatch, tmp_p
     assert testing.run([], False) == 1
 
 
-def test_a_deadline_ends_all_that_was_started(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+def test_a_deadline_ends_all_descendant_processes(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
     monkeypatch.setattr(watched, "TERM_GRACE", 1.0)
-    # As Ansible's workers do, the grandchild leaves the process group and does not mind SIGTERM.
+    # Like Ansible's workers, the grandchild leaves the process group and ignores SIGTERM.
     script = tmp_path / "stubborn.py"
-    note = tmp_path / "pid"
+    pid_file = tmp_path / "pid"
     script.write_text(
         "import os, signal, subprocess, sys, time\n"
         "if len(sys.argv) > 1:\n"
         "    os.setsid(); signal.signal(signal.SIGTERM, signal.SIG_IGN)\n"
-        f"    open({str(note)!r} + '.new', 'w').write(str(os.getpid())); os.rename({str(note)!r} + '.new', {str(note)!r})\n"
+        f"    open({str(pid_file)!r} + '.new', 'w').write(str(os.getpid())); os.rename({str(pid_file)!r} + '.new', {str(pid_file)!r})\n"
         "else:\n"
         "    subprocess.Popen([sys.executable, __file__, 'child'])\n"
         "time.sleep(60)\n"
@@ -252,12 +252,12 @@ def test_a_deadline_ends_all_that_was_started(monkeypatch: pytest.MonkeyPatch, t
     started = time.monotonic()
     with pytest.raises(watched.OutOfTime, match="its time was over"):
         watched.call([sys.executable, str(script)], cwd=tmp_path, env=os.environ, deadline=started + 5)
-    state = pathlib.Path(f"/proc/{note.read_text()}/stat")
+    state = pathlib.Path(f"/proc/{pid_file.read_text()}/stat")
     assert not state.exists() or ") Z " in state.read_text()
     assert time.monotonic() - started < 30
 
 
-def test_a_command_in_time_gives_its_exit_code(tmp_path: pathlib.Path) -> None:
+def test_a_command_that_finishes_in_time_returns_its_exit_code(tmp_path: pathlib.Path) -> None:
     command = [sys.executable, "-c", "import sys; sys.exit(3)"]
     assert watched.call(command, cwd=tmp_path, env=os.environ, deadline=time.monotonic() + 30) == 3
 
@@ -268,16 +268,16 @@ def test_a_process_name_with_parentheses_is_read() -> None:
     assert watched.parse_stat(f"42 (a) b (c) Z 7 {tail}") is None
 
 
-def test_only_the_family_is_ended() -> None:
+def test_descendants_excludes_unrelated_processes() -> None:
     processes = {1: (0, "a"), 7: (1, "b"), 8: (7, "c"), 9: (8, "d"), 10: (1, "e")}
     assert watched.descendants(7, processes) == {7: "b", 8: "c", 9: "d"}
     assert watched.descendants(99, processes) == {}
 
 
 def test_stages_are_chosen_by_name() -> None:
-    known = [Stage(name, runs_nothing, 9, on_request=name == "asked") for name in ("lint", "unit", "asked", "molecule:default", "molecule:guards")]
+    all_stages = [Stage(name, runs_nothing, 9, on_request=name == "asked") for name in ("lint", "unit", "asked", "molecule:default", "molecule:guards")]
     names = ((), ("asked",), ("unit", "lint"), ("molecule",), ("molecule:guards",))
-    chosen = {wanted: [stage.name for stage in stages.select(known, wanted)] for wanted in names}
+    chosen = {selection: [stage.name for stage in stages.select(all_stages, selection)] for selection in names}
     assert chosen == {
         (): ["lint", "unit", "molecule:default", "molecule:guards"],
         ("asked",): ["asked"],
@@ -286,11 +286,11 @@ def test_stages_are_chosen_by_name() -> None:
         ("molecule:guards",): ["molecule:guards"],
     }
     with pytest.raises(LabError, match="no such stage: molecule:nonesuch"):
-        stages.select(known, ["molecule:nonesuch"])
+        stages.select(all_stages, ["molecule:nonesuch"])
 
 
-def test_scenarios_are_where_tools_for_collections_look() -> None:
-    """Breaks when extensions/molecule is missing, a copy, or leads elsewhere: molecule alone finds the folder at the root too."""
+def test_extensions_molecule_links_to_the_scenarios() -> None:
+    """Tools for collections look in extensions/molecule. Molecule also finds the folder at the root, so it wouldn't reveal a broken link."""
     assert (ROOT / "extensions" / "molecule").resolve() == stages.MOLECULE
 
 
@@ -302,11 +302,11 @@ def test_scenarios_are_where_tools_for_collections_look() -> None:
         ([name for name in artifact.MUST_HAVE if name != "playbooks/site.yml"], ["playbooks/site.yml is missing"]),
     ],
 )
-def test_the_built_collection_is_looked_into(names: list[str], wrong: list[str]) -> None:
+def test_missing_and_forbidden_files_in_the_built_collection_are_reported(names: list[str], wrong: list[str]) -> None:
     assert artifact.wrong_contents(names) == wrong
 
 
-def test_changed_requirements_are_another_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+def test_changed_requirements_get_another_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
     requirements = tmp_path / "requirements.txt"
     monkeypatch.setitem(environment.REQUIREMENTS, "demo", requirements)
     paths = []
@@ -316,7 +316,7 @@ def test_changed_requirements_are_another_environment(monkeypatch: pytest.Monkey
     assert paths[0] == paths[2] != paths[1]
 
 
-def test_who_may_not_install_is_told_what_to_type(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_user_who_cannot_install_packages_gets_instructions(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("shutil.which", lambda name: f"/usr/bin/{name}")
     monkeypatch.setattr("os.geteuid", lambda: 1000)
     with pytest.raises(LabError, match="mmdebstrap: makes the image\ntype: sudo apt-get install --yes --no-install-recommends mmdebstrap"):
@@ -327,13 +327,13 @@ def test_who_may_not_install_is_told_what_to_type(monkeypatch: pytest.MonkeyPatc
     packages.install({})
 
 
-def test_a_pid_that_was_given_again_is_not_our_engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
-    note = tmp_path / "dockerd.pid"
-    monkeypatch.setattr(dockerd, "PID_FILE", note)
+def test_a_reused_pid_is_not_mistaken_for_our_engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    pid_file = tmp_path / "dockerd.pid"
+    monkeypatch.setattr(dockerd, "PID_FILE", pid_file)
     assert dockerd._started_here() is None
-    note.write_text(dockerd._identity(os.getpid()) or "")
+    pid_file.write_text(dockerd._identity(os.getpid()) or "")
     assert dockerd._started_here() == os.getpid()
-    note.write_text(f"{os.getpid()} 1")
+    pid_file.write_text(f"{os.getpid()} 1")
     assert dockerd._started_here() is None
 
 
@@ -347,12 +347,12 @@ def test_a_pid_that_was_given_again_is_not_our_engine(monkeypatch: pytest.Monkey
         (False, {"ps --quiet": "1a"}, "1 containers"),
     ],
 )
-def test_what_others_keep_in_the_engine_is_not_deleted_with_it(
+def test_foreign_objects_that_would_be_lost_with_the_engine_are_counted(
     monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, in_memory: bool, has: dict[str, str], others: str
 ) -> None:
-    """Breaks when `make clean` deletes a stopped container, an image or a volume that isn't the lab's, or lets its engine run for one on the disk."""
+    """`make clean` must not delete containers, images or volumes that aren't the lab's. Objects stored on disk are no reason to keep the engine running."""
     monkeypatch.setattr(dockerd, "IN_MEMORY", tmp_path if in_memory else tmp_path / "none")
-    monkeypatch.setattr(engine, "docker", lambda *words: next((names for asked, names in has.items() if " ".join(words).startswith(asked)), ""))
+    monkeypatch.setattr(engine, "docker", lambda *words: next((names for command, names in has.items() if " ".join(words).startswith(command)), ""))
     assert dockerd._foreign_objects() == others
 
 
@@ -366,10 +366,10 @@ def test_what_others_keep_in_the_engine_is_not_deleted_with_it(
         (("docker", "dockerd"), 0, None, False),
     ],
 )
-def test_an_engine_is_installed_where_none_could_be_started(
+def test_an_engine_is_missing_only_if_none_can_be_used(
     monkeypatch: pytest.MonkeyPatch, programs: tuple[str, ...], user: int, host: str | None, lacks: bool
 ) -> None:
-    """Breaks when a machine that has only the client gets no engine, or one whose engine is elsewhere gets a second one."""
+    """A machine with only the client needs an engine. A machine whose engine is elsewhere must not get a second one."""
     monkeypatch.setattr("shutil.which", lambda name: name if name in programs else None)
     monkeypatch.setattr("os.geteuid", lambda: user)
     monkeypatch.delenv("DOCKER_HOST", raising=False)
@@ -378,13 +378,13 @@ def test_an_engine_is_installed_where_none_could_be_started(
     assert dockerd._lacks_engine() is lacks
 
 
-def test_a_binary_that_is_not_there_is_said_before_anything_is_made(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_binary_gets_a_clear_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HORAE_META_BIN", "/nonexistent/horaemeta-server")
     with pytest.raises(LabError, match="HORAE_META_BIN names /nonexistent/horaemeta-server, and there is no such file"):
         binaries.ensure(sys.executable)
 
 
-def test_the_demo_says_which_kind_runs_and_how_to_ask_it() -> None:
+def test_the_demo_prints_the_kind_of_daemons_and_a_query_command() -> None:
     assert "SIMULATORS" in demo.kind_banner(True)
     assert "REAL BINARIES" in demo.kind_banner(False)
     words = shlex.split(demo.query_command("192.0.2.1", "SELECT 'it''s'"))
@@ -400,12 +400,12 @@ class SimulatorsPage(http.server.BaseHTTPRequestHandler):
         self.wfile.write(b'{"simulator": true}')
 
 
-def test_no_proxy_is_asked_for_a_host_of_the_demo(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when the demo fails at its last step behind a proxy, or prints a query that does."""
+def test_the_demo_bypasses_the_proxy_for_its_hosts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Otherwise the demo's last step and the printed query fail behind a proxy."""
     monkeypatch.delenv("no_proxy", raising=False)
     monkeypatch.delenv("http_proxy", raising=False)
     assert "--noproxy" not in demo.query_command("192.0.2.1", "SHOW TABLES")
-    # Nobody listens there.
+    # Nothing listens on this port.
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:9")
     assert "--noproxy '*' " in demo.query_command("192.0.2.1", "SHOW TABLES")
     with http.server.HTTPServer(("127.0.0.1", 0), SimulatorsPage) as server:

@@ -1,4 +1,4 @@
-"""The roles' interface is written down once for Ansible, once as defaults and once for readers: all three say the same."""
+"""The argument specs, the defaults and the README of each role agree."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def test_the_roles_are_found() -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_names_and_values_are_those_of_the_defaults(role: str) -> None:
+def test_argument_specs_match_the_role_defaults(role: str) -> None:
     options = specs(role)["main"]["options"]
     optional = {name: option.get("default") for name, option in options.items() if not option.get("required")}
     assert optional == defaults(role)
@@ -53,19 +53,19 @@ def test_names_and_values_are_those_of_the_defaults(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_types_and_values_agree(role: str) -> None:
-    """Validated by Ansible's own validator, and unchanged by it: a default of another type than its option's would be converted."""
+def test_defaults_have_the_types_of_their_options(role: str) -> None:
+    """Ansible's validator must accept the defaults unchanged. It would convert a default of the wrong type."""
     options = specs(role)["main"]["options"]
     assert {option["type"] for option in options.values()} <= SUBSET
     values = {name: value for name, value in defaults(role).items() if value is not None}
-    given = {**values, **{name: "/x" for name, option in options.items() if option.get("required")}}
-    result = ArgumentSpecValidator(options).validate(given)
+    arguments = {**values, **{name: "/x" for name, option in options.items() if option.get("required")}}
+    result = ArgumentSpecValidator(options).validate(arguments)
     assert result.error_messages == []
-    assert {name: result.validated_parameters[name] for name in given} == given
+    assert {name: result.validated_parameters[name] for name in arguments} == arguments
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_every_option_is_of_its_role_and_says_what_it_is(role: str) -> None:
+def test_every_option_has_the_role_prefix_and_a_description(role: str) -> None:
     for name, option in specs(role)["main"]["options"].items():
         assert name.startswith(role + "_")
         texts = [option["description"]] if isinstance(option["description"], str) else option["description"]
@@ -75,13 +75,13 @@ def test_every_option_is_of_its_role_and_says_what_it_is(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_defaults_hold_no_expressions(role: str) -> None:
+def test_defaults_contain_no_expressions(role: str) -> None:
     """The model reads the file itself, without templating."""
     assert not [leaf for leaf in leaves(defaults(role)) if isinstance(leaf, str) and ("{{" in leaf or "{%" in leaf)]
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_every_way_into_a_role_has_its_entry_point(role: str) -> None:
+def test_main_and_restart_have_entry_points_with_the_same_options(role: str) -> None:
     entries = specs(role)
     restart = (ROOT / "roles" / role / "tasks" / "restart.yml").exists()
     assert set(entries) == {"main", "restart"} if restart else {"main"}
@@ -90,11 +90,11 @@ def test_every_way_into_a_role_has_its_entry_point(role: str) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_every_option_is_used(role: str) -> None:
-    """By the role, by the model that reads the inventory, or as the value of a key."""
+    """An option is used by the role, by the model that reads the inventory, or as the value of a configuration key."""
     files = [path for path in (ROOT / "roles" / role).rglob("*") if path.parent.name in ("tasks", "vars", "templates")]
     files.append(ROOT / "plugins" / "plugin_utils" / "inventory" / "cluster_model.py")
     files.append(ROOT / "plugins" / "plugin_utils" / "operation" / "run_state.py")
-    # The schemas name a variable for what a build may have; every version is read as `<role>_version`.
+    # The schemas name the variables for optional features of a build. Every version is read as `<role>_version`.
     files += (ROOT / "plugins" / "plugin_utils" / "schema" / "versions").glob("*.yml")
     used = "\n".join(path.read_text(encoding="utf-8") for path in files)
     # Read as `<role>_group`.
@@ -111,14 +111,14 @@ def test_the_readme_names_every_option(role: str) -> None:
 
 
 def test_the_readmes_and_the_page_of_all_keys_are_up_to_date() -> None:
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, str(ROOT / "docs" / "generate.py"), "--check"], capture_output=True, text=True, timeout=60, check=False
     )
-    assert (done.returncode, done.stdout) == (0, ""), done.stdout + done.stderr
+    assert (result.returncode, result.stdout) == (0, ""), result.stdout + result.stderr
 
 
 def test_the_action_group_has_every_module() -> None:
-    """Or `module_defaults` for the group would silently miss one."""
+    """Otherwise `module_defaults` for the group would silently miss a module."""
     groups = load(ROOT / "meta" / "runtime.yml")["action_groups"]
     assert groups["horaedb"] == sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))
 
@@ -130,8 +130,8 @@ def test_every_filter_and_action_is_documented() -> None:
 
 
 @pytest.mark.parametrize("name", ["bundle", "config_adopt", "config_check", "host_check", "topology_check"])
-def test_an_actions_options_are_those_of_its_documentation(name: str) -> None:
-    """They are declared in the plugin and documented in the module of the same name."""
+def test_the_options_of_an_action_match_its_documentation(name: str) -> None:
+    """The options are declared in the action plugin and documented in the module of the same name."""
     source = ast.parse((ROOT / "plugins" / "action" / (name + ".py")).read_text(encoding="utf-8"))
     calls = [node for node in ast.walk(source) if isinstance(node, ast.Call) and ast.unparse(node.func) == "self.validate_argument_spec"]
     spec = calls[0].args[0]
@@ -142,7 +142,7 @@ def test_an_actions_options_are_those_of_its_documentation(name: str) -> None:
         if key is None:
             declared.update(shared[ast.unparse(value)])
     for option in declared.values():
-        # Nothing that a user reads.
+        # no_log is not part of the documentation.
         option.pop("no_log", None)
     module = ast.parse((ROOT / "plugins" / "modules" / (name + ".py")).read_text(encoding="utf-8"))
     texts = {ast.unparse(node.targets[0]): ast.literal_eval(node.value) for node in module.body if isinstance(node, ast.Assign)}

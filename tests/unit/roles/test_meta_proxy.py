@@ -20,7 +20,7 @@ def rendered() -> str:
     return environment.from_string(TEMPLATE.read_text()).render(meta_proxy_port=12379, lookup=lambda *_terms: topology)
 
 
-def test_each_section_has_a_name_of_its_own() -> None:
+def test_each_section_has_a_unique_name() -> None:
     """haproxy 3.3 and later refuse a frontend and a backend of the same name."""
     names = re.findall(r"^(?:frontend|backend|listen) (\S+)", rendered(), re.MULTILINE)
     assert names and len(names) == len(set(names))

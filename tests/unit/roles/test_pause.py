@@ -1,4 +1,4 @@
-"""horaedb_cluster_pause: ask, at a terminal, as every playbook that goes host by host does it."""
+"""`horaedb_cluster_pause: ask` at a terminal, as used by every playbook that works on one host at a time."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ QUESTION = "Enter: continue with two. Ctrl+C and A: stop here"
 
 
 def tasks(folder: pathlib.Path) -> list[dict[str, object]]:
-    """A host's turn, which leaves a file with its name."""
+    """Return the tasks for one host. They create a file named after the host."""
     role = {"name": "horaedb.cluster.operation"}
     return [
         {"ansible.builtin.include_role": {**role, "tasks_from": "before_host"}},
@@ -38,15 +38,15 @@ def at_a_terminal(folder: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": dict.fromkeys(HOSTS), "vars": VARIABLES}}))
     (folder / "ansible.cfg").write_text("[defaults]\n")
     command = ["env", "--default-signal=INT", sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "play.yml", "-e", "horaedb_cluster_pause=ask"]
-    surroundings = {
+    environment = {
         **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
         "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".collections"),
         "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),
         "ANSIBLE_NOCOLOR": "1",
     }
-    # `script` gives it a terminal of its own, to which goes what is written here.
-    typed = ["script", "--quiet", "--return", "--flush", "--command", shlex.join(command), "/dev/null"]
-    with subprocess.Popen(typed, cwd=folder, env=surroundings, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+    # `script` runs the command in its own terminal and forwards stdin to that terminal.
+    terminal_command = ["script", "--quiet", "--return", "--flush", "--command", shlex.join(command), "/dev/null"]
+    with subprocess.Popen(terminal_command, cwd=folder, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         try:
             yield process
         finally:
@@ -54,25 +54,25 @@ def at_a_terminal(folder: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
 
 
 def converse(process: subprocess.Popen[bytes], keys: bytes, words: str) -> None:
-    """Types, once more when nothing came of it for a second, until the process says `words`, or has ended. Ansible drops what comes before it listens."""
-    said, deadline = b"", time.monotonic() + 60
-    while not words or words.encode() not in said:
+    """Send `keys` after each second of silence, until the process prints `words` or exits. Ansible drops input that arrives before it listens."""
+    output, deadline = b"", time.monotonic() + 60
+    while not words or words.encode() not in output:
         assert process.stdin and process.stdout
         while not select.select([process.stdout], [], [], 1)[0]:
-            assert time.monotonic() < deadline, said.decode()
+            assert time.monotonic() < deadline, output.decode()
             process.stdin.write(keys)
             process.stdin.flush()
-        if not (more := os.read(process.stdout.fileno(), 4096)):
+        if not (chunk := os.read(process.stdout.fileno(), 4096)):
             break
-        said += more
-    assert words.encode() in said, said.decode()
+        output += chunk
+    assert words.encode() in output, output.decode()
 
 
 @pytest.mark.parametrize(
     ("keys", "rc", "touched"), [([b"\r"], 0, HOSTS), ([b"\x03", b"a"], 1, HOSTS[:1])], ids=["go on", "stop here"]
 )
 def test_the_next_host_waits_until_the_operator_has_answered(tmp_path: pathlib.Path, keys: list[bytes], rc: int, touched: tuple[str, ...]) -> None:
-    """Breaks when nobody is asked, when the first host waits as well, or when Ctrl+C and A goes on."""
+    """The first host doesn't wait, and Ctrl+C followed by A stops the run."""
     with at_a_terminal(tmp_path) as process:
         converse(process, b"", QUESTION)
         assert [host for host in HOSTS if (tmp_path / host).exists()] == ["one"]

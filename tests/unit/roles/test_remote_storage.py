@@ -1,4 +1,4 @@
-"""What playbooks that stop data nodes do where the data are in remote storage."""
+"""Playbooks that stop data nodes, in a cluster with remote storage."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def load(path: str) -> Any:
     [
         ("stop", {}, False),
         ("destroy", {}, False),
-        # The others have to open its shards from there.
+        # The other data nodes must open this node's shards from the remote storage.
         ("remove_node", {}, True),
         ("downtime", {"horaedb_downtime": "begin"}, True),
         ("downtime", {"horaedb_downtime": "end"}, True),
@@ -32,8 +32,8 @@ def load(path: str) -> Any:
         ("site", {}, True),
     ],
 )
-def test_what_only_stops_goes_on_while_the_storage_is_away(playbook: str, options: dict[str, Any], tried: bool) -> None:
-    """Breaks when a cluster can't be stopped, nor a data node taken out, because its storage can't be reached; or when a data node is stopped whose shards nobody could open."""
+def test_only_stop_and_destroy_skip_the_remote_storage_check(playbook: str, options: dict[str, Any], tried: bool) -> None:
+    """A cluster must be stoppable while its storage is unreachable. A single data node must not be stopped if no other node could open its shards."""
     [preflight] = [play for play in load("playbooks/%s.yml" % playbook) if "preflight_and_lock" in play.get("ansible.builtin.import_playbook", "")]
     [condition] = [task["when"] for task in load("roles/preflight/tasks/further_checks.yml") if "validate_storage" in str(task)]
     variables = {**load("roles/preflight/defaults/main.yml"), "preflight_result": {"remote": ["db1"]}, **options, **preflight.get("vars", {})}
@@ -41,12 +41,12 @@ def test_what_only_stops_goes_on_while_the_storage_is_away(playbook: str, option
 
 
 @pytest.mark.parametrize("remote", [True, False])
-def test_no_copy_is_made_of_disks_that_have_no_rows(tmp_path: pathlib.Path, remote: bool) -> None:
-    """Breaks when backup_data.yml stops data nodes for archives without rows."""
+def test_a_data_backup_is_refused_with_remote_storage(tmp_path: pathlib.Path, remote: bool) -> None:
+    """Otherwise backup_data.yml would stop data nodes to write archives without rows."""
     groups = {"horaemeta": hosts(11, "m1"), "horaedb": hosts(21, "d1")}
     role = {"name": "horaedb.cluster.maintenance", "tasks_from": "validate_data_work", "rolespec_validate": False}
     tasks = [{"ansible.builtin.include_role": role, "vars": {"maintenance_data": "save"}}]
     store = {**REMOTE["horaedb_object_store"], "key_id": "id", "key_secret": "canary"}
-    there = {**REMOTE, "horaedb_object_store": store, "horaemeta_topology_type": "dynamic", "horaedb_data_backup_dir": "/mnt"} if remote else {}
-    done = Play(tmp_path)(groups, [{"hosts": "horaedb", "tasks": tasks}], **there)
-    done.refused("data of d1 is in remote storage" if remote else "horaedb_data_backup_dir=/mnt/backups")
+    variables = {**REMOTE, "horaedb_object_store": store, "horaemeta_topology_type": "dynamic", "horaedb_data_backup_dir": "/mnt"} if remote else {}
+    result = Play(tmp_path)(groups, [{"hosts": "horaedb", "tasks": tasks}], **variables)
+    result.refused("data of d1 is in remote storage" if remote else "horaedb_data_backup_dir=/mnt/backups")

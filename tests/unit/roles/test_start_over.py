@@ -1,4 +1,4 @@
-"""The script with which site.yml moves data aside after a first deployment that failed."""
+"""The script that site.yml uses to move data aside after a failed first deployment."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 
 def test_data_are_moved_aside_and_not_deleted(tmp_path: pathlib.Path) -> None:
-    """Breaks when a file is lost, when earlier replaced data move again, or when a host without one of the directories stops the run."""
+    """Data that was moved aside earlier stays in place, and a missing directory doesn't stop the run."""
     task = yaml.safe_load((ROOT / "roles/preflight/tasks/start_over.yml").read_text(encoding="utf-8"))[0]
-    # No service of this machine.
+    # Keep the script away from the services of this machine.
     script = task["vars"]["script"].replace("/etc/systemd/system", str(tmp_path / "units"))
     data = tmp_path / "data"
     for path in ("etcd/member/db", "wal/0.wal", "replaced-1/etcd/db"):

@@ -15,7 +15,7 @@ from jinja2 import Environment
 
 TEMPLATE = pathlib.Path(__file__).resolve().parents[3] / "roles" / "horaemeta" / "templates" / "take_snapshot.sh.j2"
 UNIT = "/etc/systemd/system/horaemeta.service"
-# Saves, and has no quorum to write with.
+# Saves a snapshot, but fails to write because there is no quorum.
 ETCDCTL = """#!/bin/sh
 [ "$1" = --endpoints=http://192.0.2.11:2379 ] && shift
 [ "$1" = snapshot ] && echo metadata >"$3" && exit
@@ -29,7 +29,7 @@ exit 1
 
 
 def snapshots(tmp_path: pathlib.Path, days: int) -> pathlib.Path:
-    """The folder, with one of each day."""
+    """Create the snapshot folder with one snapshot per day."""
     folder = tmp_path / "snapshots"
     folder.mkdir()
     for day in range(1, days + 1):
@@ -38,7 +38,7 @@ def snapshots(tmp_path: pathlib.Path, days: int) -> pathlib.Path:
 
 
 def run(tmp_path: pathlib.Path, program: str, keep: int, method: str = "binary") -> subprocess.CompletedProcess[str]:
-    """The script as a member has it, with `program` as etcdctl."""
+    """Run the script as installed on a member, with `program` as etcdctl."""
     etcdctl = tmp_path / "etcdctl"
     etcdctl.write_text(program)
     etcdctl.chmod(0o755)
@@ -64,21 +64,21 @@ def run(tmp_path: pathlib.Path, program: str, keep: int, method: str = "binary")
 
 
 @pytest.mark.parametrize("method", ["binary", "podman", "docker"])
-def test_without_a_quorum_old_snapshots_go_all_the_same(tmp_path: pathlib.Path, method: str) -> None:
-    """Breaks when a member that is cut off for days fills its disk, while its metric says that nothing was saved; or when nothing is saved any more after
-    horaemeta_install_dir was changed."""
+def test_snapshots_are_saved_and_pruned_without_a_quorum(tmp_path: pathlib.Path, method: str) -> None:
+    """Otherwise a member that is cut off for days fills its disk while its metric reports no snapshot.
+    The script must also work after horaemeta_install_dir was changed."""
     folder = snapshots(tmp_path, 2)
-    done = run(tmp_path, ETCDCTL, 2, method)
-    assert done.returncode != 0 and "deadline" in done.stderr, "nobody knows of the snapshot, and the unit says so"
+    result = run(tmp_path, ETCDCTL, 2, method)
+    assert result.returncode != 0 and "deadline" in result.stderr, "nobody knows of the snapshot, and the unit says so"
     kept = sorted(path.name for path in folder.iterdir())
     assert len(kept) == 2 and kept[0] == "20260102T000000Z.snapshot", kept
     assert "horaemeta_snapshot_timestamp_seconds" in (tmp_path / "horaemeta_snapshot.prom").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(("keep", "left"), [(3, ["20260103T000000Z.snapshot", "20260104T000000Z.snapshot"]), (1, ["20260104T000000Z.snapshot"])])
-def test_room_is_made_before_anything_is_saved(tmp_path: pathlib.Path, keep: int, left: list[str]) -> None:
-    """Breaks when a disk that is full of snapshots stays so, when what a reboot has left lies there for ever, when that of a playbook goes which is saving, or
-    when the last snapshot goes before there is another one."""
+def test_old_snapshots_are_deleted_before_a_new_one_is_saved(tmp_path: pathlib.Path, keep: int, left: list[str]) -> None:
+    """This frees a disk that is full of snapshots, and removes partial files left by a reboot.
+    The newest snapshot and the file that a playbook is still writing must stay."""
     folder = snapshots(tmp_path, 4)
     for name, age in ((".new-20260101T010000Z.snapshot.part", 3600), (".new-20260104T010000Z.snapshot", 0)):
         (folder / name).touch()

@@ -1,4 +1,4 @@
-"""`-e NAME=VALUE` makes a text of every value, so each expression converts numbers, booleans and paths itself."""
+"""`-e NAME=VALUE` passes every value as a string, so each expression must convert numbers, booleans and paths itself."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from jinja2 import nodes
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 FILTERS = {"int": "int", "float": "float", "bool": "bool"}
-# Of hosts; a path on the controller may need more than this.
+# For paths on hosts. A path on the controller may need more than normpath.
 OF_ROLES = {**FILTERS, "path": "normpath"}
 BARE = ("when", "failed_when", "changed_when", "until", "that")
 FILES = [
@@ -64,10 +64,10 @@ def unconverted(template: str, filters: Mapping[str, str]) -> Iterator[str]:
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: str(path.relative_to(ROOT)))
 def test_every_number_boolean_and_path_is_converted(path: pathlib.Path) -> None:
-    """Breaks when `horaedb_stop_timeout + 30` is evaluated for the first host, after others were restarted."""
+    """Otherwise `horaedb_stop_timeout + 30` can fail for a host after other hosts were already restarted."""
     text = path.read_text(encoding="utf-8")
-    found = [text] if path.suffix == ".j2" else list(templates(yaml.safe_load(text)))
-    assert sorted({name for template in found for name in unconverted(template, needed())}) == []
+    sources = [text] if path.suffix == ".j2" else list(templates(yaml.safe_load(text)))
+    assert sorted({name for template in sources for name in unconverted(template, needed())}) == []
 
 
 @pytest.mark.parametrize(
@@ -81,5 +81,5 @@ def test_every_number_boolean_and_path_is_converted(path: pathlib.Path) -> None:
         ("{% if port %}x{% endif %}", ["port"]),
     ],
 )
-def test_an_expression_without_its_filter_is_found(template: str, found: list[str]) -> None:
+def test_an_expression_without_its_filter_is_detected(template: str, found: list[str]) -> None:
     assert list(unconverted(template, {"port": "int"})) == found

@@ -1,4 +1,4 @@
-"""The scenario `changes` knows every variable."""
+"""The `changes` scenario covers every variable."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from tests.support.alternatives import ALTERNATIVES, Elsewhere
 from tests.support.playbook import ROOT
 
 
-def test_each_variable_has_another_value() -> None:
-    """Breaks when a new variable is never changed on a cluster that lives."""
+def test_each_variable_has_an_alternative_value() -> None:
+    """Otherwise a new variable is never changed on a running cluster."""
     beside = [yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text())["argument_specs"]["main"]["options"] for role in BESIDE]
     assert set(ALTERNATIVES) == {name for daemon in TABLE for name in variables(daemon)} | {name for options in beside for name in options}
 
 
-def test_what_is_tried_elsewhere_is() -> None:
+def test_the_files_named_for_variables_tested_elsewhere_exist() -> None:
     tests = {name: value.test for name, value in ALTERNATIVES.items() if isinstance(value, Elsewhere)}
     assert tests and [name for name, path in tests.items() if not (ROOT / path).is_file()] == []

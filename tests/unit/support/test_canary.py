@@ -1,4 +1,4 @@
-"""The search for secrets has to find what is planted: one that finds nothing anywhere would pass every test."""
+"""The search for secrets must find planted secrets. A search that never finds anything would let every test pass."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ SECRET = canary.PREFIX + "planted"
 
 
 class Told:
-    """A host that answers from a table: a word of the command -> what is said."""
+    """A fake host that answers from a table, which maps a word of the command to the output."""
 
     def __init__(self, answers: Mapping[str, str]) -> None:
         self._answers = answers
 
     def run(self, command: str) -> Any:
-        said = [text for word, text in self._answers.items() if word in command]
-        return SimpleNamespace(stdout="\n".join(said + [canary._SEARCHED] * ("setpriv" in command)))
+        outputs = [text for word, text in self._answers.items() if word in command]
+        return SimpleNamespace(stdout="\n".join(outputs + [canary._SEARCHED] * ("setpriv" in command)))
 
     def check_output(self, command: str) -> str:
         return str(self.run(command).stdout)
 
 
 class Here:
-    """This machine, as far as folders go."""
+    """This machine as a host, without systemctl and journalctl."""
 
     def run(self, command: str) -> Any:
         return subprocess.run(["sh", "-c", command], capture_output=True, text=True, check=False)
@@ -43,7 +43,7 @@ class Here:
         return "" if command.startswith(("systemctl", "journalctl")) else str(self.run(command).stdout)
 
 
-def test_nothing_is_found_where_nothing_is() -> None:
+def test_a_clean_host_has_no_leaks() -> None:
     assert canary.leaks_on(Told({"stat -c": "640 root /opt/horaedb/generations/x/horaedb.toml"})) == []
 
 
@@ -60,11 +60,11 @@ def test_nothing_is_found_where_nothing_is() -> None:
         ("stat -c", "660 root /etc/x", "mode 660"),
     ],
 )
-def test_what_is_planted_on_a_host_is_found(place: str, said: str, finding: str) -> None:
+def test_a_secret_planted_on_a_host_is_found(place: str, said: str, finding: str) -> None:
     assert finding in "\n".join(canary.leaks_on(Told({place: said})))
 
 
-def test_a_search_that_did_not_run_is_no_pass() -> None:
+def test_a_search_that_did_not_run_fails() -> None:
     host = Told({})
     host.run = lambda _command: SimpleNamespace(stdout="")  # type: ignore[method-assign]
     with pytest.raises(AssertionError, match="search failed"):
@@ -72,7 +72,7 @@ def test_a_search_that_did_not_run_is_no_pass() -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can become nobody")
-def test_the_commands_find_it_on_a_real_machine(tmp_path: pathlib.Path) -> None:
+def test_the_search_commands_find_secrets_on_a_real_machine(tmp_path: pathlib.Path) -> None:
     top = pathlib.Path(tempfile.gettempdir())
     for folder in (tmp_path, *tmp_path.parents):
         if folder != top and folder.is_relative_to(top):
@@ -85,17 +85,17 @@ def test_the_commands_find_it_on_a_real_machine(tmp_path: pathlib.Path) -> None:
         (folder / name).chmod(mode)
     process = subprocess.Popen([sys.executable, "-c", "input()", SECRET], stdin=subprocess.PIPE)
     try:
-        found = canary.leaks_on(Here(), [str(folder)])
+        leaks = canary.leaks_on(Here(), [str(folder)])
     finally:
         process.communicate(b"\n")
-    assert len([leak for leak in found if leak.startswith("the process list")]) == 1, found
-    assert "%s can be read by anybody" % (folder / "open") in found
-    assert "%s holds a secret, and is root's with mode 644" % (folder / "open") in found
-    assert not [leak for leak in found if str(folder / "closed") in leak]
+    assert len([leak for leak in leaks if leak.startswith("the process list")]) == 1, leaks
+    assert "%s can be read by anybody" % (folder / "open") in leaks
+    assert "%s holds a secret, and is root's with mode 644" % (folder / "open") in leaks
+    assert not [leak for leak in leaks if str(folder / "closed") in leak]
     assert sorted(canary.holders(Here(), [str(folder)])) == [str(folder / "closed"), str(folder / "open")]
 
 
-def test_etcd_and_what_runs_leave_are_searched(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_etcd_and_output_files_are_searched(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def pair(key: str, value: str) -> dict[str, str]:
         return {part: base64.b64encode(text.encode()).decode() for part, text in (("key", key), ("value", value))}
 
@@ -112,6 +112,6 @@ def test_etcd_and_what_runs_leave_are_searched(tmp_path: pathlib.Path, monkeypat
     assert len(canary.leaks_below(tmp_path)) == 1
 
 
-def test_a_long_line_is_shown_where_the_secret_is() -> None:
+def test_a_long_line_is_shortened_around_the_secret() -> None:
     [leak] = canary.leaks("output", "x" * 5000 + SECRET + "y" * 5000)
     assert SECRET in leak and len(leak) < 250

@@ -12,7 +12,7 @@ T = 1000.0
 
 
 def new_keeper(now: float = T, others: tuple[str, ...] = ("m2", "m3"), settle: float = 2.0, **changes: Any) -> Any:
-    """One that has seen all nodes alive, and its member leading for a while; db1 is refused from then on."""
+    """Return a keeper that has seen all nodes alive, and whose member has been the leader for a while."""
     keeper = service.Keeper(settings(members=len(others) + 1, **changes), now - 60, settle)
     keeper.own(own(now - 60, etcd_leader=2, term=1))
     keeper.own(own(now - 30))
@@ -35,7 +35,7 @@ def poll(keeper: Any, now: float, others: tuple[str, ...] = ("m2", "m3"), silent
 
 
 def silent_for(keeper: Any, seconds: float, start: float = T, **changes: Any) -> Any:
-    """db1 is silent for so long, round by round; the last decision."""
+    """Poll for `seconds` while db1 is silent, and return the last decision."""
     decision = None
     steps = round(seconds / 0.5)
     for number in range(1, steps + 1):
@@ -43,8 +43,7 @@ def silent_for(keeper: Any, seconds: float, start: float = T, **changes: Any) ->
     return decision
 
 
-def test_silence_is_acted_on_when_it_lasts() -> None:
-    """Breaks when the threshold isn't the configured one."""
+def test_a_node_silent_beyond_the_threshold_causes_a_move() -> None:
     keeper = new_keeper()
     assert silent_for(keeper, 2.0).do == service.WATCH
     decision = poll(keeper, T + 2.5, silent=("db1",))
@@ -52,36 +51,33 @@ def test_silence_is_acted_on_when_it_lasts() -> None:
     assert decision.about == "silent db1" and "connection refused" in decision.why
 
 
-def test_an_answer_ends_the_silence() -> None:
-    """Breaks when silences add up."""
+def test_an_answer_resets_the_silence() -> None:
     keeper = new_keeper()
     silent_for(keeper, 2.0)
     poll(keeper, T + 2.5)
     assert silent_for(keeper, 2.0, T + 2.5).do == service.WATCH
 
 
-def test_a_node_that_is_not_mapped_may_be_silent() -> None:
-    """Breaks when a node that holds nothing, or was never deployed, costs moves."""
+def test_a_silent_node_without_shards_causes_no_move() -> None:
     keeper = new_keeper()
     view = {shard: names for shard, names in spread().items() if "db1" not in names}
     assert silent_for(keeper, 10, view=view).do == service.WATCH
 
 
-def test_a_mapped_stranger_is_named() -> None:
-    """Breaks when an unwatched node isn't reported."""
+def test_an_unknown_node_in_the_shard_map_is_reported() -> None:
     decision = poll(new_keeper(), T + 1, view={**spread(), 7: ("192.0.2.99:8831",)})
     assert decision.do == service.WATCH and "192.0.2.99:8831" in decision.why
 
 
-def test_a_question_without_an_outcome_is_no_silence() -> None:
-    """Breaks when a resolver that hangs on this host makes all nodes look silent."""
+def test_a_poll_without_a_result_does_not_count_as_silence() -> None:
+    """Otherwise a hanging resolver on the keeper's host makes all nodes look silent."""
     keeper = new_keeper()
     keeper.own(own(T + 60))
     assert keeper.step(T + 60).do == service.WATCH and keeper.silence("db1", T + 60) == 0
 
 
 def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
-    """Breaks when a new leader's keeper passes the leadership on: the ping-pong."""
+    """Otherwise each new leader's keeper would pass the leadership on again."""
     keeper = service.Keeper(settings(), T - 60)
     for number in range(10):
         poll(keeper, T + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
@@ -89,8 +85,7 @@ def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
     assert decision.do == service.WATCH and decision.about == "safe db1"
 
 
-def test_a_node_that_this_leader_heard_is_not() -> None:
-    """Breaks when a node that was safe once counts as safe permanently."""
+def test_a_safe_node_is_protected_again_after_it_answers() -> None:
     keeper = service.Keeper(settings(), T - 60)
     for number in range(10):
         poll(keeper, T + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
@@ -100,7 +95,7 @@ def test_a_node_that_this_leader_heard_is_not() -> None:
 
 
 def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
-    """Breaks when silence of the own member is taken for the end of its leadership."""
+    """A member that doesn't answer its keeper may still be the leader."""
     keeper = new_keeper()
     for number in range(1, 8):
         keeper.own(None, "nothing within 2 s")
@@ -109,23 +104,23 @@ def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
     assert poll(keeper, T + 4, silent=("db1",)).do == service.MOVE
 
 
-def test_a_second_term_of_the_only_member_is_another_leadership() -> None:
-    """Breaks when a leadership is identified by the leader's name. A restarted single member has forgotten all nodes."""
+def test_a_new_term_of_a_single_member_is_a_new_leadership() -> None:
+    """A restarted single member has forgotten all nodes, so the leader's name can't identify a leadership."""
     keeper = new_keeper(others=())
     silent_for(keeper, 1.0, others=())
     assert silent_for(keeper, 10, T + 1, others=(), term=3).do == service.WATCH
 
 
-def test_a_leader_that_was_elected_again_at_once_may_not_have_noticed() -> None:
-    """Breaks when a new term of the same leader counts as forgetting: HoraeMeta may have led on, and would drop the node."""
+def test_an_immediately_reelected_leader_can_still_expire_nodes() -> None:
+    """HoraeMeta may have stayed leader during etcd's election, and would then drop the node."""
     keeper = new_keeper()
     silent_for(keeper, 1.0)
     poll(keeper, T + 1.5, silent=("db1",), etcd_leader=0)
     assert silent_for(keeper, 5.5, T + 1.5, term=3).do == service.MOVE
 
 
-def test_a_leader_that_followed_another_in_between_has_forgotten() -> None:
-    """Breaks when what a leader knew two leaderships ago still counts: the ping-pong of two members."""
+def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes() -> None:
+    """Otherwise two members would pass the leadership back and forth."""
     keeper = new_keeper()
     silent_for(keeper, 1.0)
     poll(keeper, T + 1.5, silent=("db1",), etcd_leader=2, term=3)
@@ -143,21 +138,21 @@ IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "about"), [case[1:] for case in IDLE_CASES], ids=[case[0] for case in IDLE_CASES])
-def test_it_is_idle_and_reports_the_reason(changes: dict[str, Any], about: str) -> None:
-    """Breaks when a move could start the dynamic scheduler in a repair, or be requested from a follower."""
+def test_the_keeper_is_idle_and_reports_the_reason(changes: dict[str, Any], about: str) -> None:
+    """A move during a repair could start the dynamic scheduler, and a move must not be requested from a follower."""
     keeper = new_keeper()
     decision = silent_for(keeper, 5, **changes)
     assert decision.do == service.IDLE and decision.about == about
 
 
-def test_a_member_that_does_not_lead_only_stands_by() -> None:
-    """Breaks when two keepers act at the same time."""
+def test_the_keeper_of_a_follower_stands_by() -> None:
+    """Two keepers must not act at the same time."""
     decision = silent_for(new_keeper(), 5, etcd_leader=2, leader_url="http://192.0.2.12:2379")
     assert decision.do == service.STANDBY
 
 
-def test_an_old_word_of_the_own_member_is_not_acted_on() -> None:
-    """Breaks when a hanging member is taken for a leading one."""
+def test_the_keeper_is_idle_if_its_members_state_is_stale() -> None:
+    """Otherwise a hanging member would be taken for a working leader."""
     keeper = new_keeper()
     for number in range(1, 10):
         keeper.failed("db1", T + number, "connection refused")
@@ -176,8 +171,7 @@ UNFIT: list[tuple[str, Callable[[str, float], Any]]] = [
 
 
 @pytest.mark.parametrize("state", [case[1] for case in UNFIT], ids=[case[0] for case in UNFIT])
-def test_an_unsuitable_member_is_no_successor(state: Callable[[str, float], Any]) -> None:
-    """Breaks when the leadership is offered to a member that died with the node, votes for nothing or lags behind."""
+def test_an_unsuitable_member_is_not_chosen_as_successor(state: Callable[[str, float], Any]) -> None:
     keeper = new_keeper()
     silent_for(keeper, 2.0)
     at = T + 2.5
@@ -193,7 +187,7 @@ def test_an_unsuitable_member_is_no_successor(state: Callable[[str, float], Any]
 
 
 def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
-    """Breaks when a member whose host got another address is given the leadership: it can't lead."""
+    """A member whose host got a new address can't lead."""
     keeper, at = new_keeper(), T + 2.5
     silent_for(keeper, 2.0)
     keeper.failed("db1", at, "connection refused")
@@ -205,25 +199,25 @@ def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
     assert keeper.step(at + 0.1).target == "m2"
 
 
-def test_a_failed_move_is_tried_again_at_once_with_another_member_and_then_less_often() -> None:
-    """Breaks when a dead candidate is tried repeatedly, or when the log fills a disk."""
+def test_a_failed_move_is_retried_with_another_member_and_backoff() -> None:
+    """A dead candidate must not be chosen every time, and the retries must not fill the disk with log lines."""
     keeper = new_keeper()
     silent_for(keeper, 2.0)
-    tried = []
+    attempts = []
     for number in range(60):
         at = T + 2.5 + number * 0.5
         decision = poll(keeper, at, silent=("db1",))
         if decision.do == service.MOVE:
-            tried.append((at - T - 2.5, decision.target))
+            attempts.append((at - T - 2.5, decision.target))
             keeper.done(at, "timed out")
-    assert [target for _at, target in tried][:4] == ["m2", "m3", "m2", "m3"]
-    times = [at for at, _target in tried]
+    assert [target for _at, target in attempts][:4] == ["m2", "m3", "m2", "m3"]
+    times = [at for at, _target in attempts]
     assert times[:4] == [0.0, 0.5, 1.5, 3.5] and times[4] - times[3] == 4.0 and times[-1] - times[-2] == 5.0
-    assert keeper.counts["move_failed"] == len(tried)
+    assert keeper.counts["move_failed"] == len(attempts)
 
 
 def test_a_move_without_effect_is_repeated() -> None:
-    """Breaks when an answer counts as a move."""
+    """A successful response doesn't prove that the leadership moved."""
     keeper = new_keeper()
     silent_for(keeper, 2.5)
     keeper.done(T + 2.5, "")
@@ -231,8 +225,8 @@ def test_a_move_without_effect_is_repeated() -> None:
     assert silent_for(keeper, 1.5, T + 3).do == service.MOVE
 
 
-def test_a_leadership_lasts_5_seconds_at_least() -> None:
-    """Breaks when two keepers could throw the leadership to and fro."""
+def test_a_leadership_lasts_at_least_5_seconds() -> None:
+    """Otherwise two keepers could pass the leadership back and forth."""
     keeper = service.Keeper(settings(), T - 60)
     poll(keeper, T, etcd_leader=2, term=1)
     poll(keeper, T + 0.5, term=2)
@@ -240,8 +234,8 @@ def test_a_leadership_lasts_5_seconds_at_least() -> None:
     assert poll(keeper, T + 5.5, silent=("db1",), term=2).do == service.MOVE
 
 
-def test_the_lock_raises_the_threshold_and_its_end_lowers_it() -> None:
-    """Breaks when a planned restart costs a move, or when a dead controller's lock costs shards."""
+def test_the_silence_threshold_is_higher_only_while_the_lock_is_held() -> None:
+    """A planned restart must not cause a move, and the lock of a dead controller must not cost shards."""
     keeper = new_keeper()
     assert silent_for(keeper, 5.5, locked=True).do == service.WATCH
     assert poll(keeper, T + 6, silent=("db1",), locked=True).do == service.MOVE
@@ -250,8 +244,8 @@ def test_the_lock_raises_the_threshold_and_its_end_lowers_it() -> None:
     assert poll(keeper, T + 4.5, silent=("db1",), locked=False).do == service.MOVE
 
 
-def test_a_process_that_was_stopped_itself_does_not_blame_the_nodes() -> None:
-    """Breaks when a suspended host moves the leadership first thing in the morning."""
+def test_time_in_suspension_does_not_count_as_silence() -> None:
+    """Otherwise a suspended host would move the leadership as soon as it resumes."""
     keeper = new_keeper()
     later = T + 3600
     keeper.failed("db1", later, "nothing within 1 s")
@@ -262,8 +256,8 @@ def test_a_process_that_was_stopped_itself_does_not_blame_the_nodes() -> None:
     assert silent_for(keeper, 2.5, later + 0.5).do == service.MOVE
 
 
-def test_an_act_that_takes_long_is_not_taken_for_sleep() -> None:
-    """Breaks when each attempt that times out resets the silence of the nodes."""
+def test_a_slow_action_is_not_mistaken_for_suspension() -> None:
+    """Otherwise each attempt that times out would reset the silence of the nodes."""
     keeper = new_keeper()
     silent_for(keeper, 2.5)
     keeper.done(T + 5.5, "timed out")
@@ -271,8 +265,7 @@ def test_an_act_that_takes_long_is_not_taken_for_sleep() -> None:
     assert keeper.silence("db1", T + 6) == 6
 
 
-def test_the_only_member_is_restarted_and_not_while_the_last_restart_goes_on() -> None:
-    """Breaks when a single member gets a request to hand over, or is restarted in a loop."""
+def test_a_single_member_is_restarted_but_not_again_during_the_restart() -> None:
     keeper = new_keeper(others=())
     assert silent_for(keeper, 5.5, others=()).do == service.WATCH
     assert poll(keeper, T + 6, others=(), silent=("db1",)).do == service.RESTART
@@ -281,8 +274,8 @@ def test_the_only_member_is_restarted_and_not_while_the_last_restart_goes_on() -
     assert keeper.counts["restart_done"] == 1
 
 
-def test_a_node_that_has_cost_a_move_gets_more_time_for_ten_minutes() -> None:
-    """Breaks when a flapping node causes an election each time, or when a node that was back only briefly gets too much time."""
+def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes() -> None:
+    """A flapping node must not cause an election each time. A node that was back only briefly gets no extra time."""
     keeper = new_keeper()
     assert silent_for(keeper, 2.5).do == service.MOVE
     for start, patient in ((T + 10, True), (T + 30, True), (T + 700, False)):
@@ -305,24 +298,23 @@ def rounds(keeper: Any, seconds: float, start: float, **changes: Any) -> list[st
     return [poll(keeper, start + number * 0.5, **changes).do for number in range(1, round(seconds / 0.5) + 1)]
 
 
-def test_a_silent_node_is_none_of_its_business_in_dynamic_topology() -> None:
-    """Breaks when a failover, which is the scheduler's, costs a move too."""
+def test_a_silent_node_causes_no_move_in_a_dynamic_cluster() -> None:
+    """The scheduler handles the failover."""
     keeper = dynamic()
     poll(keeper, T + 0.5, **without())
     assert silent_for(keeper, 30, T + 1, **without()).do == service.WATCH
 
 
-def test_shards_that_fell_out_of_the_map_while_their_node_serves_them() -> None:
-    """Breaks when a lost map stays lost, or when a failover in progress is taken for one."""
+def test_served_shards_missing_from_the_map_cause_a_delayed_move() -> None:
+    """The delay keeps a failover in progress from being mistaken for a lost shard map."""
     keeper = dynamic()
     poll(keeper, T + 0.5, **without())
-    done = rounds(keeper, 12, T + 0.5, **without(0, 3))
-    assert done.index(service.MOVE) == 20 and set(done[:20]) == {service.WATCH}
+    actions = rounds(keeper, 12, T + 0.5, **without(0, 3))
+    assert actions.index(service.MOVE) == 20 and set(actions[:20]) == {service.WATCH}
     assert keeper.decision.about == "missing %s" % [("db1", 0), ("db1", 3)]
 
 
-def test_a_map_that_comes_back_by_itself_is_left_alone() -> None:
-    """Breaks when absences add up."""
+def test_short_gaps_in_the_shard_map_do_not_add_up() -> None:
     keeper = dynamic()
     poll(keeper, T + 0.5, **without())
     assert service.MOVE not in rounds(keeper, 9, T + 0.5, **without(0))
@@ -330,23 +322,22 @@ def test_a_map_that_comes_back_by_itself_is_left_alone() -> None:
     assert service.MOVE not in rounds(keeper, 9, T + 10, **without(0))
 
 
-def test_a_shard_that_this_leader_never_mapped_is_not_worth_another_move() -> None:
-    """Breaks when the leadership moves endlessly for a map that a move can't fix."""
+def test_a_shard_that_this_leader_never_mapped_causes_no_move() -> None:
+    """Otherwise the leadership would move endlessly for a map that a move can't fix."""
     keeper = service.Keeper(settings(topology_type="dynamic"), T - 60)
     poll(keeper, T, etcd_leader=2, term=1, topology_type="dynamic")
     assert service.MOVE not in rounds(keeper, 120, T, **without(0, 3))
 
 
-def test_a_playbook_at_work_judges_the_map_itself() -> None:
-    """Breaks when a restart in dynamic topology is crossed by a move."""
+def test_missing_shards_cause_no_move_while_the_lock_is_held() -> None:
+    """A move must not interfere with a playbook's restart in a dynamic cluster."""
     keeper = dynamic()
     poll(keeper, T + 0.5, **without())
     assert service.MOVE not in rounds(keeper, 60, T + 0.5, locked=True, **without(0))
 
 
 def test_a_single_member_of_a_dynamic_cluster_is_never_restarted() -> None:
-    """Breaks when more than a move is done for a map."""
     keeper = new_keeper(others=(), topology_type="dynamic")
     poll(keeper, T + 0.5, (), **without())
-    done = rounds(keeper, 30, T + 0.5, others=(), **without(0))
-    assert set(done) == {service.WATCH, service.IDLE}
+    actions = rounds(keeper, 30, T + 0.5, others=(), **without(0))
+    assert set(actions) == {service.WATCH, service.IDLE}

@@ -34,20 +34,20 @@ CASES = [
 
 
 @pytest.mark.parametrize(("before", "now", "expected"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
-def test_a_daemon_is_known_by_its_host(tmp_path: pathlib.Path, before: list[decisions.Member], now: list[decisions.Member], expected: dict[str, str]) -> None:
-    """Breaks when a renamed member isn't found at its former port, or when another host's daemon is polled instead."""
+def test_daemons_are_matched_by_host(tmp_path: pathlib.Path, before: list[decisions.Member], now: list[decisions.Member], expected: dict[str, str]) -> None:
+    """A renamed member must be found at its former port, and another host's daemon must never be polled in its place."""
     assert former(tmp_path, before, now) == expected
 
 
-def test_what_an_earlier_release_has_noted_is_understood(tmp_path: pathlib.Path) -> None:
-    """Breaks when the first run after an upgrade, which also changes ports, is without a keeper."""
+def test_the_address_file_of_an_earlier_release_is_read(tmp_path: pathlib.Path) -> None:
+    """Otherwise the first run after an upgrade has no working keeper if it also changes ports."""
     saved = {"m1 api": "http://192.0.2.11:8080", "m1 etcd": "http://192.0.2.11:2379", "m1 leads": "http://192.0.2.11:2379"}
     (tmp_path / "addresses.json").write_text(json.dumps(saved))
     assert former(tmp_path, [member("n1", 11, 8081)]) == AT_FORMER
 
 
-def test_a_member_is_known_by_its_host_whatever_its_port_was(tmp_path: pathlib.Path) -> None:
-    """Breaks when a healthy leader is killed, because the others call it by a client port that it had before the last but one change, or has again."""
+def test_a_member_is_recognized_by_its_host_at_any_client_port(tmp_path: pathlib.Path) -> None:
+    """Other members may report the leader with an older client port. A healthy leader must not be killed for that."""
     before, now = [member("m1", 11, etcd=2389), member("m2", 12)], [member("m1", 11, etcd=2399), member("m2", 12)]
     former(tmp_path, before, now)
     configured_url = settings(member=now[0], others=(now[1],)).configured_url

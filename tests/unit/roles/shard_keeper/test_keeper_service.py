@@ -187,7 +187,7 @@ def test_an_invalid_or_outdated_address_file_is_replaced(keeper, node, text):
 
 
 def test_a_leader_with_an_unknown_address_is_recognized(world, keeper):
-    """Breaks when a leader is killed because it moved to another address before or after its keeper."""
+    """A leader must not be killed because it moved to another address before or after its keeper."""
     world.broken["/debug/leader"] = ok("http://192.0.2.99:2379")
     assert reading.read_own(keeper.settings).names(keeper.settings.member)
 
@@ -296,7 +296,7 @@ def test_once_prints_the_state_and_changes_nothing(world, keeper, node):
     assert node.name + ": silent" in keeper.log and world.nodes["db2"].name + ": answers" in keeper.log and "leadership: well" in keeper.log
 
 
-def test_it_starts_before_its_member_and_stops_on_sigterm(world, keeper):
+def test_the_keeper_starts_before_its_member_and_stops_on_sigterm(world, keeper):
     member = world.members["meta1"]
     member.stop()
     keeper.start()
@@ -314,7 +314,7 @@ def test_each_state_is_logged_once(world, keeper):
     assert keeper.log.count("dynamic") == 1
 
 
-def test_metrics_as_page_and_as_file(keeper, node, tmp_path):
+def test_metrics_are_served_and_written_to_a_file(keeper, node, tmp_path):
     keeper.start_watching()
     assert keeper.metrics.items() >= {'state{state="watch"}': 1, 'node_silence_seconds{node="%s"}' % node.name: 0, 'moves_total{result="done"}': 0}.items()
     first_line = keeper.page("/metrics").splitlines()[0]
@@ -483,7 +483,7 @@ def test_the_next_keeper_revokes_the_key_of_a_dead_leader(world, keeper, topolog
 
 
 @three_members
-def test_a_member_that_names_itself_is_no_successor(world, keeper):
+def test_a_member_that_reports_itself_as_leader_is_no_successor(world, keeper):
     world.hangs.add("meta2")
     keeper.start_watching()
     world.hangs.add("meta1")
@@ -492,7 +492,7 @@ def test_a_member_that_names_itself_is_no_successor(world, keeper):
 
 
 @pytest.mark.parametrize("age", [3600, -3600], ids=["old", "clock set back"])
-def test_the_first_records_are_deleted_and_foreign_keys_ignored(world, keeper, age):
+def test_the_oldest_cure_records_are_deleted_and_foreign_keys_ignored(world, keeper, age):
     world.add_cures(*4 * ["first"], *(cures.KEPT - 1) * ["meta1"], age=age)
     for number, value in enumerate(["{}", "[]", '{"member": "m1"}', "no"]):
         world.put(cures.key("defaultCluster", number, "foreign"), value)
@@ -508,13 +508,13 @@ RECORDS = [
 
 
 @pytest.mark.parametrize(("record", "expected"), [case[1:] for case in RECORDS], ids=[case[0] for case in RECORDS])
-def test_the_member_id_of_a_leader_key(record: bytes, expected: int) -> None:
-    """Breaks when the record is read as something else than protobuf's."""
+def test_the_member_id_is_parsed_from_a_leader_key(record: bytes, expected: int) -> None:
+    """The record is a protobuf message."""
     assert metadata.leader_id(record) == expected
 
 
 @pytest.mark.parametrize("record", [b"", b"\n\x05meta1", b"\n\x50short", b"\x10", b"\xff"])
 def test_a_leader_key_without_a_member_is_refused(record: bytes) -> None:
-    """Breaks when a record that isn't understood names member 0, which never leads: the key of a living leader would be ended."""
+    """Otherwise an unreadable record would yield member 0, which never leads, and the key of a running leader would be revoked."""
     with pytest.raises(ValueError):
         metadata.leader_id(record)

@@ -1,4 +1,4 @@
-"""Minutes of a static cluster with failing data nodes and a keeper beside each member."""
+"""Simulated minutes of a static cluster with failing data nodes and a keeper beside each member."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def gaps(times: list[float]) -> list[float]:
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_without_a_keeper_the_shards_are_forgotten(kind: str) -> None:
-    """Breaks when the world on paper is kinder than the real one: then no test here would prove anything."""
+    """Control for the other tests here: they prove nothing if the simulation is more forgiving than a real cluster."""
     timeline = Timeline(keepers=False)
     timeline.at(20, lambda: timeline.set("db1", kind))
     timeline.at(60, lambda: timeline.set("db1", "up"))
@@ -26,7 +26,7 @@ def test_without_a_keeper_the_shards_are_forgotten(kind: str) -> None:
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_silent_node_costs_one_move_and_no_shard(kind: str) -> None:
-    """Breaks when the keeper comes too late or too early, or when the next leader's keeper moves again: the ping-pong."""
+    """The move must be neither early nor late, and the next leader's keeper must not move the leadership again."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.set("db1", kind))
     timeline.run(320)
@@ -36,7 +36,7 @@ def test_a_silent_node_costs_one_move_and_no_shard(kind: str) -> None:
 
 @pytest.mark.parametrize("kind", ["dead", "hole"])
 def test_a_node_that_only_sends_heartbeats_is_protected_when_it_dies(kind: str) -> None:
-    """Breaks when the next leader's keeper assumes that its leader has had no heartbeat from the node."""
+    """The next leader's keeper must not assume that its leader has had no heartbeat from the node."""
     timeline = Timeline()
     timeline.at(10, lambda: timeline.set("db1", "mute"))
     timeline.at(70, lambda: timeline.set("db1", kind))
@@ -47,7 +47,6 @@ def test_a_node_that_only_sends_heartbeats_is_protected_when_it_dies(kind: str) 
 
 
 def test_a_node_that_returns_and_falls_silent_again_is_protected_again() -> None:
-    """Breaks when a node counts as safe for longer than its silence lasts."""
     timeline = Timeline()
     for start in (20, 100, 180):
         timeline.at(start, lambda: timeline.set("db2", "hole"))
@@ -57,8 +56,8 @@ def test_a_node_that_returns_and_falls_silent_again_is_protected_again() -> None
 
 
 @pytest.mark.parametrize(("kind", "seconds"), [("dead", 1.5), ("hole", 1.0)])
-def test_a_short_silence_is_left_alone(kind: str, seconds: float) -> None:
-    """Breaks when a quick restart or a lost packet costs a move. In a hole a question may be lost that was put just before its end."""
+def test_a_short_silence_causes_no_move(kind: str, seconds: float) -> None:
+    """A quick restart or a lost packet must not cause a move. With `hole`, a poll sent just before the node returns may be lost too."""
     timeline = Timeline()
     for start in range(20, 60, 5):
         timeline.at(start, lambda: timeline.set("db1", kind))
@@ -68,8 +67,8 @@ def test_a_short_silence_is_left_alone(kind: str, seconds: float) -> None:
 
 @pytest.mark.parametrize(("up", "down"), [(1, 3), (3, 3), (6, 4), (4, 12)])
 @pytest.mark.parametrize("members", [1, 3])
-def test_a_flapping_node_is_protected_with_at_most_one_move_in_5_seconds(up: int, down: int, members: int) -> None:
-    """Breaks when the pause between moves is missing, or when it is so long that a node is lost in it."""
+def test_a_flapping_node_is_protected_with_moves_5_seconds_apart(up: int, down: int, members: int) -> None:
+    """Moves need a pause between them, but it must be short enough that no node is lost."""
     timeline = Timeline(members=members)
     for start in range(20, 140, up + down):
         timeline.at(start, lambda: timeline.set("db1", "hole"))
@@ -81,8 +80,8 @@ def test_a_flapping_node_is_protected_with_at_most_one_move_in_5_seconds(up: int
 
 @pytest.mark.parametrize(("members", "most"), [(1, 0), (3, 2)])
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_node_that_is_away_for_4_seconds_again_and_again(kind: str, members: int, most: int) -> None:
-    """Breaks when each time costs an election, or a restart of the only member: 40 in ten minutes, and none was needed."""
+def test_repeated_outages_of_4_seconds_cause_at_most_two_moves(kind: str, members: int, most: int) -> None:
+    """An election or a restart of the single member for each outage would be 40 in ten minutes, all unnecessary."""
     timeline = Timeline(members=members)
     for start in range(20, 620, 15):
         timeline.at(start, lambda: timeline.set("db1", kind))
@@ -92,8 +91,8 @@ def test_a_node_that_is_away_for_4_seconds_again_and_again(kind: str, members: i
 
 
 @pytest.mark.parametrize("apart", [0, 0.5, 1, 2, 2.5, 3, 3.5, 5, 8, 9.5])
-def test_two_nodes_at_once_and_within_seconds(apart: float) -> None:
-    """Breaks when the second one dies unwatched around the move that the first one caused."""
+def test_two_nodes_that_fail_within_seconds_lose_no_shard(apart: float) -> None:
+    """The second node may die during the move that the first node caused."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.set("db1", "hole"))
     timeline.at(20 + apart, lambda: timeline.set("db3", "dead"))
@@ -101,8 +100,8 @@ def test_two_nodes_at_once_and_within_seconds(apart: float) -> None:
     assert timeline.lost == set() and 1 <= len(timeline.moves) <= 2, timeline.move_times
 
 
-def test_all_nodes_at_once() -> None:
-    """Breaks when a keeper takes the loss of everything for its own."""
+def test_all_nodes_failing_at_once_cost_one_move_and_no_shard() -> None:
+    """The keeper must not mistake the silence of all nodes for its own failure."""
     timeline = Timeline()
     for node in NODES:
         timeline.at(20, lambda node=node: timeline.set(node, "hole"))  # type: ignore[misc]
@@ -110,8 +109,8 @@ def test_all_nodes_at_once() -> None:
 
 
 @pytest.mark.parametrize("handed_over", range(0, 20))
-def test_a_node_that_dies_just_after_a_leader_began_is_protected(handed_over: int) -> None:
-    """Breaks when what a new leader heard in its first moments, before its keeper knew that it leads, counts as never heard."""
+def test_a_node_that_dies_just_after_a_handover_is_protected(handed_over: int) -> None:
+    """A new leader may receive heartbeats before its keeper knows that it leads."""
     for died, lag in itertools.product((1, 2, 3, 5, 25), (0.1, 0.2, 0.4)):
         timeline = Timeline(lag=lag)
         timeline.at(20 + handed_over / 10, lambda: timeline.hand_over("m2"))  # noqa: B023
@@ -122,8 +121,8 @@ def test_a_node_that_dies_just_after_a_leader_began_is_protected(handed_over: in
 
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("later", [0, 1, 2, 4, 5.5])
-def test_the_leaders_host_lost_together_with_a_data_node(kind: str, later: float) -> None:
-    """Breaks when the next leader's keeper doesn't take over, or plays ping-pong with the only member left."""
+def test_losing_the_leader_and_a_data_node_costs_no_shard(kind: str, later: float) -> None:
+    """The next leader's keeper must take over, without passing the leadership back and forth with the remaining member."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.lose_member("m1"))
     timeline.at(20 + later, lambda: timeline.set("db1", kind))
@@ -133,15 +132,15 @@ def test_the_leaders_host_lost_together_with_a_data_node(kind: str, later: float
 
 @pytest.mark.parametrize("tenths", range(0, 26, 5))
 def test_a_keeper_that_starts_while_a_node_is_dying_protects_it(tenths: int) -> None:
-    """Breaks when a keeper that doesn't know the past hopes for the best."""
+    """A keeper without history must not assume that the node is safe."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.set("db1", "hole"))
     timeline.at(20 + tenths / 10, lambda: timeline.restart_keepers("m1"))
     assert timeline.run(120).lost == set()
 
 
-def test_keepers_restarted_while_a_node_is_away_cost_one_move_at_most() -> None:
-    """Breaks when a keeper without a past moves the leadership to the next one without a past, and so on."""
+def test_restarting_all_keepers_during_an_outage_costs_one_more_move() -> None:
+    """Keepers without history must not pass the leadership from one to the next."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.set("db1", "hole"))
     timeline.at(60, lambda: timeline.restart_keepers("m1", "m2", "m3"))
@@ -149,8 +148,7 @@ def test_keepers_restarted_while_a_node_is_away_cost_one_move_at_most() -> None:
     assert timeline.lost == set() and len(timeline.moves) == 2
 
 
-def test_while_a_playbook_holds_the_lock_its_own_restarts_are_left_to_it() -> None:
-    """Breaks when a planned restart of 5 s costs a move."""
+def test_a_restart_of_5_seconds_under_the_lock_causes_no_move() -> None:
     timeline = Timeline(locked=True)
     timeline.at(20, lambda: timeline.set("db1", "dead"))
     timeline.at(25, lambda: timeline.set("db1", "up"))
@@ -158,7 +156,7 @@ def test_while_a_playbook_holds_the_lock_its_own_restarts_are_left_to_it() -> No
 
 
 def test_a_lock_whose_holder_died_does_not_cost_a_shard() -> None:
-    """Breaks when the keeper sleeps while the lock is held."""
+    """The keeper must keep watching while the lock is held."""
     timeline = Timeline(locked=True)
     timeline.at(20, lambda: timeline.set("db1", "hole"))
     timeline.run(120)
@@ -166,8 +164,7 @@ def test_a_lock_whose_holder_died_does_not_cost_a_shard() -> None:
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_the_only_member_is_restarted_once_for_a_silent_node(kind: str) -> None:
-    """Breaks when a single member isn't restarted, or is restarted for as long as the node is away."""
+def test_a_single_member_is_restarted_at_most_once_per_silent_node(kind: str) -> None:
     timeline = Timeline(members=1)
     timeline.at(20, lambda: timeline.set("db1", kind))
     timeline.at(27, lambda: timeline.set("db2", kind))

@@ -1,4 +1,4 @@
-"""When a member counts as hung and when a leader key is stale, with a fake clock; and minutes of a cluster whose elections hang by chance."""
+"""Detection of hung members and stale leader keys, with a fake clock, and a simulated cluster whose elections hang at random."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ def new_watch(**changes: Any) -> Any:
 
 
 def poll(watch: Any, at: float, fit: tuple[str, ...] = ("m2", "m3"), **changes: Any) -> Any:
-    """One look at m1 at T + at, which leads and is well but for `changes`; what is to be done."""
+    """Observe m1 at T + at and return the order. Apart from `changes`, m1 is a healthy leader."""
     watch.observe(own(T + at, **{"key": KEY1, **changes}))
     return watch.step(T + at, fit)
 
 
 def hung(watch: Any, at: float = 10.0, **changes: Any) -> Any:
-    """Two questions without an answer."""
+    """Poll twice without an answer and return the second order."""
     poll(watch, at - 1.5, hangs=True, **changes)
     return poll(watch, at, hangs=True, **changes)
 
@@ -39,44 +39,43 @@ def hung(watch: Any, at: float = 10.0, **changes: Any) -> Any:
 # ---- Hung
 
 
-def test_a_leader_that_does_not_answer_twice_is_cured() -> None:
-    """Breaks when a hang isn't detected or isn't cured."""
+def test_a_leader_that_misses_two_polls_is_cured() -> None:
     watch = new_watch()
     assert poll(watch, 8.5, hangs=True).do == leader_watch.NOTHING
     order = poll(watch, 10, hangs=True)
     assert (order.do, order.target) == (leader_watch.CURE, "m2") and "1.5 s" in order.why
 
 
-def test_one_answer_ends_it() -> None:
-    """Breaks when a slow leader is killed: two questions without an answer have to come one after the other."""
+def test_an_answer_resets_the_count_of_missed_polls() -> None:
+    """A slow leader must not be killed, so only two consecutive missed polls count as a hang."""
     watch = new_watch()
     for at in range(10, 60, 3):
         assert poll(watch, at, hangs=True).do == leader_watch.NOTHING
         assert poll(watch, at + 1.5).do == leader_watch.NOTHING
 
 
-def test_a_leader_on_a_starved_machine_gets_the_time_to_load() -> None:
-    """Breaks when a leader that loads slowly is killed repeatedly. This happened with 90 processes on two cores."""
+def test_a_leader_on_an_overloaded_machine_gets_time_to_load() -> None:
+    """Otherwise a leader that loads slowly is killed repeatedly. This happened with 90 processes on two cores."""
     watch = new_watch()
-    # 6 s for 0.06 s each; less as they get quicker.
+    # A latency of 0.06 s allows 6 s. The allowance shrinks with the latency.
     latency = [0.06, 0.06, 0.06, 0.001, 0.001, 0.001]
-    done = [poll(watch, 10 + 1.5 * number, hangs=True, latency=slow).do for number, slow in enumerate(latency)]
-    assert done == [leader_watch.NOTHING] * 4 + [leader_watch.CURE] * 2
+    actions = [poll(watch, 10 + 1.5 * number, hangs=True, latency=slow).do for number, slow in enumerate(latency)]
+    assert actions == [leader_watch.NOTHING] * 4 + [leader_watch.CURE] * 2
     poll(watch, 30)
     assert hung(watch, 40, latency=0.002).do == leader_watch.CURE
-    # However slow it is, loading takes no more than 15 s.
+    # The allowance is at most 15 s, whatever the latency.
     watch = new_watch()
     assert [poll(watch, at, hangs=True, latency=0.9).do for at in range(10, 26, 3)] == [leader_watch.NOTHING] * 5 + [leader_watch.CURE]
     watch = new_watch()
-    late = [poll(watch, 10 + number, leader_url="", key=None, latency=0.05).do for number in range(17)]
-    assert late == [leader_watch.NOTHING] * 16 + [leader_watch.CURE]
+    unreported_actions = [poll(watch, 10 + number, leader_url="", key=None, latency=0.05).do for number in range(17)]
+    assert unreported_actions == [leader_watch.NOTHING] * 16 + [leader_watch.CURE]
 
 
-def test_a_leader_that_knows_an_older_map_than_its_etcd_is_cured() -> None:
-    """Breaks when a leader is left that can open and move no shard; when one is killed that is just writing; or when it goes by a look that is old."""
+def test_a_leader_whose_shard_map_stays_behind_etcd_is_cured() -> None:
+    """Such a leader can't open or move any shard. A leader that is only behind briefly, during a write, must not be killed."""
     watch = new_watch()
-    done = [poll(watch, 10 + 0.5 * number, behind=1).do for number in range(12)]
-    assert done == [leader_watch.NOTHING] * 11 + [leader_watch.CURE]
+    actions = [poll(watch, 10 + 0.5 * number, behind=1).do for number in range(12)]
+    assert actions == [leader_watch.NOTHING] * 11 + [leader_watch.CURE]
     order = poll(watch, 16, behind=2)
     assert (order.do, order.target) == (leader_watch.CURE, "m2") and "shard map" in order.why
     watch = new_watch()
@@ -85,15 +84,15 @@ def test_a_leader_that_knows_an_older_map_than_its_etcd_is_cured() -> None:
 
 
 def test_an_unreachable_member_is_not_hung() -> None:
-    """Breaks when a member that is down, or whose etcd answers nothing, is killed."""
+    """A member that is down, or whose etcd doesn't answer, must not be killed."""
     watch = new_watch()
     for at in range(10, 60):
         watch.observe(None, gone=at % 2 == 0)
         assert watch.step(T + at, ("m2",)).do == leader_watch.NOTHING
 
 
-def test_a_look_without_an_answer_neither_adds_to_a_hang_nor_ends_it() -> None:
-    """Breaks when a hung member on an overloaded machine isn't cured because some polls fail. This lasted 4 minutes in a test."""
+def test_a_failed_poll_neither_confirms_nor_ends_a_hang() -> None:
+    """A hung member on an overloaded machine must be cured even if some polls fail. Such a hang lasted 4 minutes in a test."""
     watch = new_watch()
     poll(watch, 10, hangs=True)
     watch.observe(None)
@@ -102,7 +101,7 @@ def test_a_look_without_an_answer_neither_adds_to_a_hang_nor_ends_it() -> None:
 
 
 def test_distant_observations_are_not_combined() -> None:
-    """Breaks when the one from before a host was suspended counts."""
+    """An observation from before the host was suspended must not count."""
     watch = new_watch()
     poll(watch, 10, hangs=True)
     assert poll(watch, 31, hangs=True).do == leader_watch.NOTHING
@@ -110,40 +109,38 @@ def test_distant_observations_are_not_combined() -> None:
     assert poll(watch, 37, hangs=True, key=None).do == leader_watch.NOTHING
 
 
-def test_a_member_that_lost_the_leadership_and_still_names_itself_is_killed() -> None:
-    """Breaks when only etcd's leader can be hung: the old one poisons every proxy that uses it. There is nothing to move then."""
+def test_a_hung_former_leader_is_killed_without_a_move() -> None:
+    """A former leader that still reports itself as leader breaks every proxy that uses it. It has no leadership to move."""
     order = hung(new_watch(), etcd_leader=2, key=None)
     assert (order.do, order.target) == (leader_watch.CURE, "")
 
 
-def test_a_follower_is_never_touched() -> None:
-    """Breaks when a member that only forwards to a hung leader, and looks just as dead, is killed."""
+def test_a_follower_is_never_cured() -> None:
+    """A member that forwards to a hung leader looks just as dead, but must not be killed."""
     watch = new_watch()
     for at in range(10, 60):
         assert poll(watch, at, etcd_leader=2, leader_url=M2, hangs=True, key=None).do == leader_watch.NOTHING
 
 
-def test_a_young_process_is_not_judged() -> None:
-    """Breaks when a member is killed again right after its start."""
+def test_a_member_is_not_killed_right_after_its_start() -> None:
     watch = new_watch()
     poll(watch, 8, hangs=True, key=None)
     watch.observe(None, gone=True)
     assert poll(watch, 9.5, hangs=True).do == poll(watch, 11, hangs=True).do == poll(watch, 12.4, hangs=True).do == leader_watch.NOTHING
     order = poll(watch, 12.6, hangs=True)
-    # Since its start: what hung before is another process.
+    # Counted from the restart, because the earlier hang was in another process.
     assert order.do == leader_watch.CURE and "for 3.1 s" in order.why
 
 
-def test_without_anybody_fit_it_is_killed_all_the_same() -> None:
-    """Breaks when a member without a successor hangs permanently."""
+def test_a_hung_member_is_killed_even_without_a_successor() -> None:
     watch = new_watch(others=())
     poll(watch, 8.5, hangs=True)
     order = poll(watch, 10, fit=(), hangs=True)
     assert (order.do, order.target) == (leader_watch.CURE, "")
 
 
-def test_it_waits_for_what_was_done() -> None:
-    """Breaks when one hang is cured twice: the kill takes a moment to be seen."""
+def test_the_watch_pauses_after_a_cure() -> None:
+    """The kill takes a moment to become visible, and one hang must not be cured twice."""
     watch = new_watch()
     order = hung(watch)
     watch.done(order, T + 10, "", record=RECORD)
@@ -152,8 +149,8 @@ def test_it_waits_for_what_was_done() -> None:
     assert watch.counts["cure_done"] == 1
 
 
-def test_a_cure_that_failed_is_tried_again_at_once() -> None:
-    """Breaks when a slow disk, at which a cure can't be noted, costs the cluster ten seconds."""
+def test_a_failed_cure_is_retried_at_once() -> None:
+    """Otherwise a slow disk, on which the cure can't be recorded, costs the cluster ten seconds."""
     watch = new_watch()
     watch.done(hung(watch), T + 10, "nothing within 1 s")
     assert poll(watch, 10.6, hangs=True).do == leader_watch.CURE
@@ -161,18 +158,18 @@ def test_a_cure_that_failed_is_tried_again_at_once() -> None:
 
 
 def test_a_member_that_needs_an_operator_is_polled_less_often() -> None:
-    """Breaks when connections accumulate in a hung member, or when its state isn't reported."""
+    """Connections must not accumulate in a hung member, and its state must be reported."""
     watch = new_watch()
     watch.done(hung(watch), T + 10, "", left="cured too often")
     assert (watch.state(T + 10), watch.interval(T + 10)) == (leader_watch.LEFT, leader_watch.PATIENCE)
     assert "cured too often" in watch.describe(T + 10) and watch.counts["cure_done"] == watch.counts["cure_failed"] == 0
-    # Some seconds later than that, as a look and a try take their time: it has not been well in between.
+    # A few seconds after the interval, because a poll and an attempt take time. The member was never healthy in between.
     assert poll(watch, 14 + leader_watch.PATIENCE, hangs=True).do == leader_watch.CURE and watch.state(T + 14 + leader_watch.PATIENCE) == leader_watch.LEFT
     assert poll(watch, 30).do == leader_watch.NOTHING and (watch.state(T + 30), watch.interval(T + 30)) == (leader_watch.WELL, 0.5)
 
 
-def test_etcds_leader_that_horaemeta_does_not_name() -> None:
-    """Breaks when a member that hung when it stepped down keeps etcd's leadership, or when an election counts as such a hang."""
+def test_an_etcd_leader_that_horaemeta_does_not_report_is_cured() -> None:
+    """A member that hung while stepping down must not keep etcd's leadership. A normal election must not count as such a hang."""
     for reported in ("", M2):
         watch = new_watch()
         assert [poll(watch, at, leader_url=reported, key=None).do for at in (10, 12, 14, 16, 18, 20)] == [leader_watch.NOTHING] * 6
@@ -181,7 +178,7 @@ def test_etcds_leader_that_horaemeta_does_not_name() -> None:
 
 
 def test_no_quorum_is_not_a_hang() -> None:
-    """Breaks when a member that waits for the others' return is killed, and can't come back."""
+    """A member that waits for the others to return must not be killed, because it couldn't come back."""
     watch = new_watch()
     for at in range(10, 60):
         assert poll(watch, at, leader_url="", healthy=False, key=None).do == leader_watch.NOTHING
@@ -191,12 +188,12 @@ def test_no_quorum_is_not_a_hang() -> None:
 
 
 def alone(watch: Any, at: float, **changes: Any) -> Any:
-    """A look at m1, which names itself while its etcd has lost the others."""
+    """Poll m1 while it reports itself as leader and its etcd has lost the other members."""
     return poll(watch, at, **{"etcd_leader": 0, "healthy": False, "key": None, **changes})
 
 
 def test_a_leader_that_is_cut_off_is_killed() -> None:
-    """Breaks when it is left to its inspector, which forgets the nodes that only the others hear, and writes that down when its etcd is back."""
+    """Otherwise its inspector forgets the nodes that only reach the other members, and stores that when its etcd is back."""
     watch = new_watch()
     poll(watch, 9)
     assert [alone(watch, at).do for at in (10, 11, 12.9)] == [leader_watch.NOTHING] * 3
@@ -204,17 +201,17 @@ def test_a_leader_that_is_cut_off_is_killed() -> None:
     assert (order.do, order.target) == (leader_watch.FENCE, "") and "3.0 s" in order.why
 
 
-def test_also_when_its_etcd_is_back_before_it_names_another_one() -> None:
-    """Breaks when it is believed as soon as etcd has a leader: it was seen to go on for 2 s then."""
+def test_a_cut_off_leader_is_killed_even_if_etcd_recovers_first() -> None:
+    """Such a member was observed to continue as leader for 2 s after etcd had a leader again."""
     watch = new_watch()
     alone(watch, 10)
     assert alone(watch, 12, etcd_leader=2).do == leader_watch.NOTHING
     assert alone(watch, 13, etcd_leader=2).do == leader_watch.FENCE
 
 
-def test_a_move_or_a_short_loss_is_not_being_cut_off() -> None:
+def test_a_move_or_short_quorum_loss_causes_no_kill() -> None:
     watch = new_watch()
-    # A planned move: it names itself for a moment longer than it leads.
+    # A planned move: the member reports itself as leader for a moment after it has handed over.
     for at in range(10, 20):
         assert poll(watch, at, etcd_leader=2, key=KEY2).do == leader_watch.NOTHING
     # Its etcd leads again.
@@ -222,14 +219,14 @@ def test_a_move_or_a_short_loss_is_not_being_cut_off() -> None:
     alone(watch, 32)
     assert poll(watch, 32.5).do == leader_watch.NOTHING
     assert alone(watch, 33).do == leader_watch.NOTHING
-    # It names another leader, or none.
+    # The member reports another leader, or none.
     alone(watch, 35.5)
     assert alone(watch, 36.2, leader_url=M2).do == leader_watch.NOTHING
     assert alone(watch, 40, leader_url="").do == leader_watch.NOTHING
 
 
-def test_it_is_killed_once() -> None:
-    """Breaks when each poll requests another kill, or a failed request isn't repeated."""
+def test_a_cut_off_leader_is_killed_only_once() -> None:
+    """A failed kill request is repeated, but not at every poll."""
     watch = new_watch()
     alone(watch, 10)
     order = alone(watch, 13)
@@ -244,7 +241,7 @@ def test_it_is_killed_once() -> None:
     assert (watch.counts["fence_failed"], watch.counts["fence_done"]) == (1, 1)
 
 
-def test_an_only_member_is_never_cut_off() -> None:
+def test_a_single_member_is_never_cut_off() -> None:
     watch = new_watch(others=())
     assert [alone(watch, at).do for at in range(10, 20)] == [leader_watch.NOTHING] * 10
 
@@ -253,7 +250,7 @@ def test_an_only_member_is_never_cut_off() -> None:
 
 
 def test_a_stale_leader_key_is_revoked_at_the_second_poll() -> None:
-    """Breaks when members wait for the lease of a dead leader, or when a planned move, in which the old leader deletes it, is crossed."""
+    """Members must not wait for the lease of a dead leader. The first poll leaves time for a planned move, in which the old leader deletes the key."""
     watch = new_watch()
     assert poll(watch, 10, leader_url=M2, key=KEY2).do == leader_watch.NOTHING
     order = poll(watch, 10.5, leader_url=M2, key=KEY2)
@@ -265,23 +262,23 @@ def test_a_stale_leader_key_is_revoked_at_the_second_poll() -> None:
     [{"key": decisions.LeaderKey(2, 99)}, {"term": 3}, {"key": decisions.LeaderKey(3, 72)}],
     ids=["another lease", "another term", "another member"],
 )
-def test_both_looks_have_to_see_the_same(then: dict[str, Any]) -> None:
-    """Breaks when what was seen in one election is used against the next."""
+def test_a_revoke_needs_two_polls_with_the_same_key_and_term(then: dict[str, Any]) -> None:
+    """An observation from one election must not be used in the next."""
     watch = new_watch()
     poll(watch, 10, leader_url=M2, key=KEY2)
     assert poll(watch, 10.5, **{"leader_url": M2, "key": KEY2, **then}).do == leader_watch.NOTHING
 
 
 @pytest.mark.parametrize("changes", [{"etcd_leader": 2}, {"healthy": False}], ids=["doesn't lead", "no quorum"])
-def test_only_etcds_leader_ends_a_key(changes: dict[str, Any]) -> None:
-    """Breaks when two keepers act, or when one acts on what it saw before it was cut off."""
+def test_only_a_healthy_etcd_leader_revokes_a_key(changes: dict[str, Any]) -> None:
+    """Two keepers must not both act, and a keeper must not act on what it observed before it was cut off."""
     watch = new_watch()
     for at in range(10, 30):
         assert poll(watch, at, leader_url=M2, key=KEY2, **changes).do == leader_watch.NOTHING
 
 
-def test_the_key_of_the_own_member_from_before_its_restart() -> None:
-    """Breaks when a member that was killed and leads again waits for the lease of its own earlier life."""
+def test_a_members_key_from_before_its_restart_is_revoked() -> None:
+    """Otherwise a member that was killed and leads again waits for the lease of its previous process."""
     watch = new_watch()
     assert poll(watch, 10).do == leader_watch.NOTHING
     watch.observe(None, gone=True)
@@ -290,15 +287,14 @@ def test_the_key_of_the_own_member_from_before_its_restart() -> None:
 
 
 def test_a_member_that_did_not_answer_keeps_its_key() -> None:
-    """Breaks when a slow answer is taken for a restart: the key of a living leader would be ended."""
+    """A slow answer must not be mistaken for a restart, or the key of a running leader would be revoked."""
     watch = new_watch()
     poll(watch, 10)
     watch.observe(None)
     assert poll(watch, 13).do == leader_watch.NOTHING
 
 
-def test_a_stale_key_comes_before_a_member_that_is_not_named() -> None:
-    """Breaks when a leader that only waits for a key to go is killed for that."""
+def test_a_leader_waiting_for_a_stale_key_is_not_killed() -> None:
     watch = new_watch()
     for at in range(10, 40):
         order = poll(watch, at, leader_url=M2, key=KEY2)
@@ -308,11 +304,10 @@ def test_a_stale_key_comes_before_a_member_that_is_not_named() -> None:
     assert 5 <= watch.counts["revoke_failed"] <= 7
 
 
-# ---- What is noted
+# ---- Records
 
 
-def test_the_end_of_a_cure_is_noted_with_its_seconds() -> None:
-    """Breaks when the duration isn't recorded."""
+def test_the_duration_of_a_cure_is_recorded() -> None:
     watch = new_watch()
     watch.done(hung(watch), T + 10.2, "", record=RECORD)
     watch.observe(None, gone=True)
@@ -330,7 +325,7 @@ EXHAUSTED = [
     ("three since another one", [("m2", 1), ("m1", 2), ("m1", 3), ("m1", 4)], True),
     ("another one's", [("m2", 1), ("m2", 2), ("m2", 3)], False),
     ("long ago", [("m1", -601_000), ("m1", 2), ("m1", 3)], False),
-    # Of two hosts with different clocks: etcd's order counts.
+    # The records come from two hosts with different clocks, so the order in etcd counts.
     ("a clock that is ahead", [("m1", 1), ("m1", 2), ("m2", 9_000_000), ("m1", 3)], False),
     ("a clock that was set back", [("m1", 3_600_001), ("m1", 3_600_002), ("m1", 3_600_003)], False),
     ("a clock that is a minute behind", [("m1", 60_001), ("m1", 60_002), ("m1", 60_003)], True),
@@ -338,20 +333,20 @@ EXHAUSTED = [
 
 
 @pytest.mark.parametrize(("history", "expected"), [case[1:] for case in EXHAUSTED], ids=[case[0] for case in EXHAUSTED])
-def test_a_few_cures_of_one_member_are_enough(history: list[tuple[str, int]], expected: bool) -> None:
-    """Breaks when a member that hangs at each start is killed endlessly, or when an outage of several members is given up too soon."""
+def test_only_recent_consecutive_cures_of_a_member_are_counted(history: list[tuple[str, int]], expected: bool) -> None:
+    """A member that hangs at each start must not be killed endlessly, but an outage of several members must not be given up too soon."""
     now = hung_member.now_ms()
     assert (cures.count_recent([cures.key("c", now + at, member) for member, at in history], "m1") >= 3) is expected
 
 
-def test_only_those_count_since_it_last_led_well() -> None:
-    """Breaks when three unlucky elections of a busy cluster are taken for a member that hangs at each start."""
+def test_only_cures_since_the_last_healthy_leadership_count() -> None:
+    """Three unlucky elections in a busy cluster must not be mistaken for a member that hangs at each start."""
     keys = [cures.key("c", hung_member.now_ms() - age * 1000, "m1") for age in (700, 90, 60, 30)]
     assert [cures.count_recent(keys, "m1", led) for led in (900, 110, 80, 10)] == [3, 3, 2, 0]
 
 
 def test_a_cure_has_the_time_since_the_last_healthy_leadership() -> None:
-    """Breaks when a member that hangs, follows, has no quorum or is behind its etcd counts as a healthy leader."""
+    """A member that hangs, follows, has no quorum or is behind its etcd is not a healthy leader."""
     watch = new_watch()
     assert hung(watch, 2).led >= cures.PERIOD
     poll(watch, 20)
@@ -360,7 +355,7 @@ def test_a_cure_has_the_time_since_the_last_healthy_leadership() -> None:
     assert hung(watch, 30).led == 10
 
 
-# ---- Whatever comes
+# ---- Arbitrary observations
 
 LOOKS = st.lists(
     st.tuples(
@@ -386,7 +381,7 @@ LOOKS = st.lists(
 
 @given(LOOKS)
 def test_every_action_meets_its_conditions(looks: list[tuple[float, Any]]) -> None:
-    """Breaks when some order of looks leads to a kill of a member that doesn't hang, or ends the key of a leader that leads."""
+    """No sequence of observations may kill a member that isn't hung, or revoke the key of a working leader."""
     watch, now, acted, gone = new_watch(), T, T - 100.0, T - 100.0
     history: list[tuple[float, Any]] = []
     for pause, reported in looks:
@@ -400,8 +395,8 @@ def test_every_action_meets_its_conditions(looks: list[tuple[float, Any]]) -> No
             assert answer is not None and now - acted >= leader_watch.AGAIN and now - gone >= leader_watch.YOUNG
             last = [state for _at, state in history if state is not None][-2:]
             hangs = len(last) == 2 and all(state.leader_url == M1 and state.hangs for state in last) and last[1].at - last[0].at <= leader_watch.TOGETHER
-            late = [state for at, state in history if now - at <= ELECTION and state is not None]
-            unnamed = all(state.etcd_leader == 1 and state.healthy and state.leader_url != M1 for state in late)
+            recent = [state for at, state in history if now - at <= ELECTION and state is not None]
+            unnamed = all(state.etcd_leader == 1 and state.healthy and state.leader_url != M1 for state in recent)
             assert hangs or (unnamed and now - history[0][0] > ELECTION)
             acted = now
             watch.done(order, now, "", record=RECORD)
@@ -411,7 +406,7 @@ def test_every_action_meets_its_conditions(looks: list[tuple[float, Any]]) -> No
                 before = history[-2][1] if len(history) > 1 else None
                 assert before is not None and (before.key, before.term, before.etcd_leader) == (answer.key, answer.term, 1)
             else:
-                assert any(at == gone for at, _one in history)
+                assert any(at == gone for at, _state in history)
             watch.done(order, now, "")
         elif order.do == leader_watch.RECORD:
             watch.done(order, now, "")
@@ -431,7 +426,7 @@ class Cluster:
         self.hung: set[int] = set()
         self.down: dict[int, float] = {}
         self.key: Any = decisions.LeaderKey(1, self.lease)
-        # A key of a process that has ended goes with its lease, also when the same member leads again.
+        # The key of a dead process stays until its lease expires, even if the same member leads again.
         self.orphan, self.expires = False, 0.0
         self.kills: list[tuple[float, int]] = []
         self.watches = {n: leader_watch.LeaderWatch(settings("m%d" % n), self.now) for n in (1, 2, 3)}
@@ -440,7 +435,7 @@ class Cluster:
 
     def elect(self, winner: int) -> None:
         if self.served:
-            self.key = None  # A leader that is well deletes it.
+            self.key = None  # A healthy leader deletes its key.
         self.etcd, self.term, self.expires = winner, self.term + 1, self.now + 10
 
     def horaemeta(self) -> None:
@@ -467,11 +462,11 @@ class Cluster:
 
     @property
     def served(self) -> bool:
-        """Somebody leads and answers."""
+        """Whether a member leads and answers."""
         return self.key is not None and self.key.member == self.etcd and self.etcd not in self.hung and not self.orphan
 
     def run(self, seconds: float) -> float:
-        """The longest time without answers in a row."""
+        """Run the simulation and return the longest continuous time without a working leader."""
         longest = began = 0.0
         end = self.now + seconds
         while self.now < end:
@@ -491,7 +486,7 @@ class Cluster:
         return longest
 
     def poll(self, n: int) -> float:
-        """The seconds that it took."""
+        """Poll member n and return the seconds that the poll took."""
         watch = self.watches[n]
         if n in self.down:
             watch.observe(None, gone=True)
@@ -526,8 +521,8 @@ class Cluster:
 
 
 @pytest.mark.parametrize("seed", range(30))
-def test_a_cluster_of_which_one_election_in_three_hangs_is_served_again(seed: int) -> None:
-    """Breaks when a hang is not ended, when its cure's own hang isn't, or when the cure goes round in circles."""
+def test_a_cluster_recovers_if_one_election_in_three_hangs(seed: int) -> None:
+    """The election after a cure may hang too, and the cures must not loop."""
     cluster = Cluster(seed, 1 / 3)
     for _move in range(8):
         if cluster.served:
@@ -540,8 +535,8 @@ def test_a_cluster_of_which_one_election_in_three_hangs_is_served_again(seed: in
         assert all(later - earlier >= leader_watch.YOUNG for earlier, later in zip(times, times[1:], strict=False))
 
 
-def test_a_dead_leader_is_followed_in_time_only_because_its_key_is_ended() -> None:
-    """Breaks when the new leader waits for the old one's lease."""
+def test_revoking_a_dead_leaders_key_speeds_up_the_failover() -> None:
+    """Otherwise the new leader waits for the old leader's lease."""
     seconds = {}
     for revokes in (True, False):
         cluster = Cluster(1, 0.0, revokes)
