@@ -1,4 +1,4 @@
-"""What ends a task: each kind of it has a name of its own, and none is lost on the way to the result."""
+"""Every failure that ends a task has a unique kind, and the kind reaches the task's result."""
 
 from __future__ import annotations
 
@@ -17,24 +17,24 @@ BASE = "ansible_collections.horaedb.cluster.plugins."
 
 
 def exceptions() -> Iterator[type[Exception]]:
-    """All public ones of the core, by their files."""
+    """Yield all public exception classes in module_utils and plugin_utils."""
     for path in sorted((*(PLUGINS / "module_utils").rglob("*.py"), *(PLUGINS / "plugin_utils").rglob("*.py"))):
         names = [node.name for node in ast.parse(path.read_text(encoding="utf-8")).body if isinstance(node, ast.ClassDef) and node.name[0] != "_"]
         if names:
             module = importlib.import_module(BASE + ".".join(path.relative_to(PLUGINS).with_suffix("").parts))
-            yield from (found for name in names if isinstance(found := getattr(module, name), type) and issubclass(found, Exception))
+            yield from (cls for name in names if isinstance(cls := getattr(module, name), type) and issubclass(cls, Exception))
 
 
-def test_each_has_a_kind_of_its_own() -> None:
-    """Breaks when one is no Failure, or has the kind of another: whoever acts on a kind would act on the wrong one."""
-    found = [one for one in exceptions() if one is not Failure]
-    assert found
-    assert [one for one in found if not issubclass(one, Failure)] == []
-    kinds = Counter(one.kind for one in found if issubclass(one, Failure))
+def test_every_exception_is_a_failure_with_a_unique_kind() -> None:
+    """Callers act on the kind, so a shared kind would make them handle the wrong failure."""
+    classes = [cls for cls in exceptions() if cls is not Failure]
+    assert classes
+    assert [cls for cls in classes if not issubclass(cls, Failure)] == []
+    kinds = Counter(cls.kind for cls in classes if issubclass(cls, Failure))
     assert [kind for kind, times in kinds.items() if times > 1 or not kind] == []
 
 
-def test_a_result_has_the_sentence_the_kind_and_the_fields() -> None:
+def test_a_result_has_the_message_the_kind_and_the_fields() -> None:
     failed = Failed("not ready", ["db1 is away"], hung=["meta1"])
     assert errors.result_of(failed, "in the end %s") == {
         "msg": "in the end not ready:\n  db1 is away",
@@ -46,9 +46,8 @@ def test_a_result_has_the_sentence_the_kind_and_the_fields() -> None:
     assert errors.wrong_option(ValueError("keep must be 1 or more")) == {"msg": "keep must be 1 or more", "kind": "option"}
 
 
-def test_the_modules_document_their_kinds() -> None:
-    """Each kind that a module says it returns is there."""
-    kinds = {one.kind for one in exceptions() if issubclass(one, Failure)} | {errors.OPTION}
+def test_the_documented_failure_kinds_exist() -> None:
+    kinds = {cls.kind for cls in exceptions() if issubclass(cls, Failure)} | {errors.OPTION}
     for path in (PLUGINS / "modules").glob("*.py"):
         for line in path.read_text(encoding="utf-8").splitlines():
             if "The kind of failure, for programs" in line:

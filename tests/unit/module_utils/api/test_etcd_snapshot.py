@@ -21,8 +21,8 @@ from tests.unit.helpers.etcd_server import etcd
 NAME = "20261124T100000Z.snapshot"
 
 
-def test_a_snapshot_is_what_etcd_itself_restores(tmp_path: pathlib.Path) -> None:
-    """Breaks when a piece of the stream is lost or doubled: etcdctl checks the digest before it restores, and the key is in it."""
+def test_etcdctl_can_restore_a_saved_snapshot(tmp_path: pathlib.Path) -> None:
+    """etcdctl checks the digest before it restores, which detects a lost or duplicated chunk of the stream."""
     with etcd(tmp_path) as port:
         base = "http://127.0.0.1:%d" % port
         Etcd(Place(base), Client(5)).put("/horaedb/canary", "x" * 100_000)
@@ -31,16 +31,15 @@ def test_a_snapshot_is_what_etcd_itself_restores(tmp_path: pathlib.Path) -> None
     assert path.stat().st_size == size
     assert path.stat().st_mode & 0o077 == 0
     restore = ["etcdctl", "snapshot", "restore", str(path), "--data-dir", str(tmp_path / "restored")]
-    done = subprocess.run(restore, env=dict(os.environ, ETCDCTL_API="3"), capture_output=True, text=True, timeout=60)
-    assert done.returncode == 0, done.stderr
+    process = subprocess.run(restore, env=dict(os.environ, ETCDCTL_API="3"), capture_output=True, text=True, timeout=60)
+    assert process.returncode == 0, process.stderr
     assert b"/horaedb/canary" in (tmp_path / "restored" / "member" / "snap" / "db").read_bytes()
 
 
 
 
 @pytest.mark.parametrize("sent", [b"", b"x" * 20, b"x" * 5000])
-def test_what_is_not_whole_gets_no_name(tmp_path: pathlib.Path, sent: bytes) -> None:
-    """Breaks when an incomplete stream is kept as a backup."""
+def test_an_incomplete_snapshot_is_refused_and_leaves_no_file(tmp_path: pathlib.Path, sent: bytes) -> None:
     line = json.dumps({"result": {"remaining_bytes": "0", "blob": base64.b64encode(sent).decode()}}).encode() + b"\n"
     server = Server(lambda _method, _path, _body: (200, line))
     try:
@@ -52,14 +51,13 @@ def test_what_is_not_whole_gets_no_name(tmp_path: pathlib.Path, sent: bytes) -> 
 
 
 def test_an_unreachable_etcd_is_reported_and_leaves_no_file(tmp_path: pathlib.Path) -> None:
-    """Breaks when an unreachable member makes a traceback or an empty file."""
     with pytest.raises(CallFailed, match="(?i)connection refused"):
         etcd_snapshot.save("http://127.0.0.1:%d" % free_port(), str(tmp_path), NAME)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_only_the_oldest_of_our_own_are_too_many() -> None:
-    """Breaks when an operator's own file is removed, or the newest snapshot."""
+def test_only_the_oldest_timestamped_snapshots_are_pruned() -> None:
+    """The operator's own files and the newest snapshots must be kept."""
     names = ["20261124T100000Z.snapshot", "20261123T100000Z.snapshot", "20261122T100000Z.snapshot", "before-the-move.snapshot", ".new-x"]
     assert etcd_snapshot.spare(names, 2) == ["20261122T100000Z.snapshot"]
     assert etcd_snapshot.spare(names, 3) == []

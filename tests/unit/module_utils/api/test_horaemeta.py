@@ -1,4 +1,4 @@
-"""HoraeMeta's envelope, and the answers that differ from what one would expect of them."""
+"""HoraeMeta's response envelope, and its surprising responses."""
 
 from __future__ import annotations
 
@@ -29,20 +29,20 @@ class Member:
 
 @pytest.fixture
 def member() -> Iterator[Member]:
-    one = Member()
-    yield one
-    one.stop()
+    fake_member = Member()
+    yield fake_member
+    fake_member.stop()
 
 
 @pytest.mark.parametrize("document", [{"status": "error", "error": "e"}, [], "success", None, {}])
-def test_only_success_is_success(member: Member, document: object) -> None:
+def test_a_response_without_the_status_success_is_an_error(member: Member, document: object) -> None:
     member.document = document
     with pytest.raises(BadAnswer, match="without success"):
         member.api.clusters()
 
 
-def test_no_leader_and_no_cluster_are_answers(member: Member) -> None:
-    """Breaks when null counts as a leader's name, or a new leader's null as an error."""
+def test_null_data_means_no_leader_and_no_clusters(member: Member) -> None:
+    """A new leader can return null, which is neither an error nor the name of a leader."""
     member.document = {"status": "success", "data": None}
     assert (member.api.leader_url(), member.api.clusters()) == ("", ())
 
@@ -61,13 +61,13 @@ def test_clusters_in_an_unknown_format_are_reported(member: Member, data: object
         (500, {"status": "error", "error": "get enable schedule", "msg": "(#500)invalid topology type, cause:<nil>"}, False),
     ],
 )
-def test_which_scheduler_runs(member: Member, status: int, document: object, dynamic: bool) -> None:
+def test_the_scheduler_type_is_derived_from_the_response(member: Member, status: int, document: object, dynamic: bool) -> None:
     member.status, member.document = status, document
     assert member.api.schedules_dynamically("c") is dynamic
 
 
 def test_a_failed_scheduler_request_is_an_error(member: Member) -> None:
-    """Breaks when a leader in trouble is taken for one with a static scheduler: a repair would leave the dynamic one running."""
+    """If any error counted as a static scheduler, a repair would leave the dynamic scheduler running."""
     member.status, member.document = 500, {"status": "error", "error": "cluster not found"}
     with pytest.raises(BadAnswer):
         member.api.schedules_dynamically("c")

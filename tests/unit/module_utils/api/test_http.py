@@ -52,14 +52,14 @@ def serve():
         ("nonsense", "not an http:// address"),
     ],
 )
-def test_nothing_there(url, why):
+def test_a_closed_port_or_invalid_url_is_unreachable(url, why):
     url = url.replace("{closed}", str(refused_port()))
     with pytest.raises(Unreachable, match=why) as caught:
         Client(2).get(url)
     assert caught.value.url == url
 
 
-def test_a_host_that_swallows_everything_costs_the_timeout_and_no_more(serve):
+def test_a_server_that_never_answers_times_out(serve):
     url, server = serve(200, {})
     server.hang = True
     began = time.monotonic()
@@ -68,8 +68,8 @@ def test_a_host_that_swallows_everything_costs_the_timeout_and_no_more(serve):
     assert time.monotonic() - began < 1
 
 
-def test_an_answer_that_ends_too_early_is_no_answer():
-    """Breaks when a daemon that dies while it answers counts as one with a wrong answer, which isn't waited for."""
+def test_a_truncated_response_counts_as_unreachable():
+    """The daemon may have died while responding. Callers wait for an unreachable daemon, but not for a daemon with a wrong response."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
 
         def answer():
@@ -85,7 +85,7 @@ def test_an_answer_that_ends_too_early_is_no_answer():
         thread.join(2)
 
 
-def test_a_trickle_of_bytes_does_not_prolong_it():
+def test_a_trickle_of_bytes_does_not_extend_the_timeout():
     listener = socket.create_server(("127.0.0.1", 0))
     stop = threading.Event()
 
@@ -107,7 +107,7 @@ def test_a_trickle_of_bytes_does_not_prolong_it():
     listener.close()
 
 
-def test_the_budget_is_shared_by_all_requests(serve):
+def test_all_requests_of_a_client_share_one_timeout(serve):
     url, server = serve(200, {})
     budget = Client(0.3)
     server.hang = True
@@ -119,7 +119,7 @@ def test_the_budget_is_shared_by_all_requests(serve):
     assert time.monotonic() - began < 0.25
 
 
-def test_something_else_than_http():
+def test_a_server_with_another_protocol_is_unreachable():
     listener = socket.create_server(("127.0.0.1", 0))
 
     def greet():
@@ -135,7 +135,7 @@ def test_something_else_than_http():
     listener.close()
 
 
-def test_an_endless_answer_is_cut(serve, monkeypatch):
+def test_an_oversized_response_is_refused(serve, monkeypatch):
     monkeypatch.setattr(http, "MAX_BODY", 1000)
     url, _server = serve(200, b"x" * 100_000)
     with pytest.raises(Unreachable, match="longer than 1000 bytes"):
@@ -177,17 +177,17 @@ EXISTS = (
 
 
 def test_the_cause_at_the_end_of_a_long_chain_is_kept():
-    """Breaks when an answer is cut at its end, where HoraeDB has its cause."""
+    """HoraeDB puts the cause at the end of its error, so shortening must keep the end."""
     with pytest.raises(BadAnswer) as caught:
         Answer("http://192.0.2.21:5440/sql", 400, json.dumps({"code": 400, "message": EXISTS}).encode()).json()
-    said = str(caught.value)
-    assert said.endswith("msg:table shard already exists: (#500)table already exists, cause:<nil>.")
-    assert "HTTP 400: Internal err:Rpc error, code:500, err:Query failed" in said
-    assert len(said) < 600 < len(EXISTS)
+    message = str(caught.value)
+    assert message.endswith("msg:table shard already exists: (#500)table already exists, cause:<nil>.")
+    assert "HTTP 400: Internal err:Rpc error, code:500, err:Query failed" in message
+    assert len(message) < 600 < len(EXISTS)
 
 
 def test_stack_traces_are_removed():
-    """HoraeMeta's `msg` is its cause in one line, and then the stack of the process."""
+    """HoraeMeta's `msg` contains the cause in one line, followed by a stack trace."""
     stack = "\ngithub.com/apache/incubator-horaedb-meta/pkg/coderr.(*codeError).WithCausef\n\t/build/error.go:91\nnet/http.(*conn).serve\n\t/go/server.go:3311"
     body = {"status": "error", "error": "(#500)get cluster", "msg": "get cluster: (#404)cluster not found, cause:cluster name:nope" + stack}
     with pytest.raises(BadAnswer) as caught:
@@ -196,23 +196,23 @@ def test_stack_traces_are_removed():
 
 
 def test_the_former_port_is_used_while_another_program_has_the_new_port(serve):
-    """Breaks when a leader whose new port is node_exporter's looks as if it hung, and is killed."""
-    started, _server = serve(200, {"it": "leads"})
+    """Otherwise a leader whose new port is held by node_exporter would appear hung and be killed."""
+    former_url, _server = serve(200, {"it": "leads"})
     exporter, _server = serve(404, b"404 page not found")
-    assert Daemon(Place(exporter, started), Client()).call("GET", "").json() == {"it": "leads"}
+    assert Daemon(Place(exporter, former_url), Client()).call("GET", "").json() == {"it": "leads"}
 
 
 def test_the_new_port_is_used_after_a_restart(serve):
-    """Breaks when it looks dead after its restart, or when what has got its former port since is taken for it."""
-    stranger, _server = serve(404, b"404 page not found")
+    """A restarted daemon must not appear dead, and another program on its former port must not be mistaken for it."""
+    other_program, _server = serve(404, b"404 page not found")
     url, _server = serve(200, {})
     daemon = Daemon(Place(url, "http://127.0.0.1:%d" % refused_port()), Client())
     assert daemon.call("GET", "").status == 200 and daemon.url == url
     daemon = Daemon(Place("http://127.0.0.1:%d" % refused_port(), url), Client())
     assert daemon.call("GET", "").status == 200 and daemon.url == url
-    assert Daemon(Place(url, stranger), Client()).call("GET", "").status == 200
+    assert Daemon(Place(url, other_program), Client()).call("GET", "").status == 200
     with pytest.raises(Unreachable):
-        Daemon(Place("http://127.0.0.1:%d" % refused_port(), stranger), Client()).call("GET", "")
+        Daemon(Place("http://127.0.0.1:%d" % refused_port(), other_program), Client()).call("GET", "")
 
 
 @pytest.mark.parametrize(("error", "not_sent"), [(socket.gaierror(), True), (OSError(errno.EMFILE, ""), True), (OSError(errno.EHOSTUNREACH, ""), False)])
@@ -240,8 +240,8 @@ def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, m
         ("other", "silent", TimedOut),
     ],
 )
-def test_a_poll_during_a_change_of_port(serve, new, former, failure):
-    """Breaks when another program counts as the daemon, or a daemon that hangs at its former port as ended."""
+def test_a_poll_during_a_port_change_distinguishes_running_stopped_and_hung(serve, new, former, failure):
+    """Another program must not count as the daemon, and a daemon that hangs on its former port must not count as stopped."""
     urls = {"daemon": serve(200, {})[0], "other": serve(200, "welcome")[0], "silent": serve(*SWALLOWED)[0], "closed": "http://127.0.0.1:%d" % refused_port()}
     place = PolledPlace(urls[new], urls[former])
     with pytest.raises(failure) if failure else contextlib.nullcontext() as caught:
@@ -270,7 +270,7 @@ def test_a_connection_is_reused_and_replaced_after_a_restart(body):
     assert pytest.raises(Unreachable, daemon.call, "GET", "/").value.not_listening
 
 
-def test_jobs_that_hang_are_left_behind():
+def test_at_once_does_not_wait_for_hung_jobs():
     release = threading.Event()
     began = time.monotonic()
     results = http.at_once({"slow": lambda: release.wait(20), "quick": lambda: True}, 0.1)
@@ -279,6 +279,6 @@ def test_jobs_that_hang_are_left_behind():
     release.set()
 
 
-def test_a_mistake_in_a_job_is_not_swallowed():
+def test_at_once_raises_the_exception_of_a_job():
     with pytest.raises(ZeroDivisionError):
         http.at_once({"a": lambda: 1 // 0}, 1)

@@ -1,4 +1,4 @@
-"""Files that are there whole or not at all."""
+"""Atomic writes: a file appears complete or not at all."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_writ
 
 
 class Killed(BaseException):
-    """As SIGKILL: nothing of the process goes on."""
+    """Simulates SIGKILL, after which no cleanup runs."""
 
 
-def test_it_appears_when_it_is_whole_and_only_its_owner_may_read_it(tmp_path: pathlib.Path) -> None:
+def test_the_file_appears_only_when_complete_and_has_mode_0600(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "file"
     path.write_bytes(b"former")
     with replacing(str(path)) as stream:
@@ -25,8 +25,7 @@ def test_it_appears_when_it_is_whole_and_only_its_owner_may_read_it(tmp_path: pa
     assert os.listdir(tmp_path) == ["file"]
 
 
-def test_it_has_its_mode_before_it_appears(tmp_path: pathlib.Path) -> None:
-    """Breaks when the new file is there, for a moment, with other rights than it is to have."""
+def test_the_mode_is_set_before_the_file_appears(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "file"
 
     def prepare(temporary: str) -> None:
@@ -48,7 +47,7 @@ def test_a_failure_keeps_the_previous_file(tmp_path: pathlib.Path) -> None:
     assert os.listdir(tmp_path) == ["file"]
 
 
-def test_what_a_kill_left_is_written_over(tmp_path: pathlib.Path) -> None:
+def test_a_temporary_file_left_by_a_kill_is_overwritten(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "file"
     with pytest.raises(Killed), replacing(str(path)) as stream:
         stream.write(b"half")
@@ -60,7 +59,7 @@ def test_what_a_kill_left_is_written_over(tmp_path: pathlib.Path) -> None:
     assert path.read_bytes() == b"new"
 
 
-def test_a_file_whose_name_is_not_known_yet(tmp_path: pathlib.Path) -> None:
+def test_an_unnamed_file_is_kept_if_renamed_and_removed_on_error(tmp_path: pathlib.Path) -> None:
     with unnamed(str(tmp_path)) as (stream, name):
         stream.write(b"new")
         os.replace(name, tmp_path / "file")

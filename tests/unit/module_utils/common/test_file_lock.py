@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_lock import Busy, locked
 
 
-def test_the_second_learns_what_the_first_one_wrote(tmp_path: pathlib.Path) -> None:
+def test_the_busy_error_contains_the_text_of_the_holder(tmp_path: pathlib.Path) -> None:
     path = str(tmp_path / "folder" / "lock")
     with locked(path) as descriptor:
         os.pwrite(descriptor, b"me", 0)
@@ -20,7 +20,7 @@ def test_the_second_learns_what_the_first_one_wrote(tmp_path: pathlib.Path) -> N
         pass
 
 
-def test_without_a_timeout_it_is_waited_for(tmp_path: pathlib.Path) -> None:
+def test_without_a_timeout_the_caller_waits_for_the_lock(tmp_path: pathlib.Path) -> None:
     path, order = str(tmp_path / "lock"), []
 
     def wait() -> None:
@@ -36,13 +36,12 @@ def test_without_a_timeout_it_is_waited_for(tmp_path: pathlib.Path) -> None:
     assert order == ["first", "second"]
 
 
-def test_a_file_that_its_holder_took_away_is_no_lock(tmp_path: pathlib.Path) -> None:
-    """Breaks when a waiting process locks a deleted file."""
-    path, inside = tmp_path / "folder" / "lock", []
+def test_a_waiter_locks_a_new_file_if_the_holder_deleted_it(tmp_path: pathlib.Path) -> None:
+    path, is_current_file = tmp_path / "folder" / "lock", []
 
     def wait() -> None:
         with locked(str(path)) as descriptor:
-            inside.append(os.path.samestat(os.fstat(descriptor), path.stat()))
+            is_current_file.append(os.path.samestat(os.fstat(descriptor), path.stat()))
 
     with locked(str(path)):
         other = threading.Thread(target=wait)
@@ -51,7 +50,7 @@ def test_a_file_that_its_holder_took_away_is_no_lock(tmp_path: pathlib.Path) -> 
         path.unlink()
         path.parent.rmdir()
     other.join(5)
-    assert inside == [True]
+    assert is_current_file == [True]
 
 
 def test_files_are_only_created_on_request(tmp_path: pathlib.Path) -> None:
@@ -60,7 +59,7 @@ def test_files_are_only_created_on_request(tmp_path: pathlib.Path) -> None:
     assert os.listdir(tmp_path) == []
 
 
-def test_the_modes_of_what_is_made(tmp_path: pathlib.Path) -> None:
+def test_the_lock_file_and_its_directory_get_the_requested_modes(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "folder" / "lock"
     before = os.umask(0)
     try:

@@ -1,4 +1,4 @@
-"""Nothing that sounds secret, and nothing that was named secret, is left in a text."""
+"""Masking of known secrets, and of values whose key suggests a secret."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.common.redact impo
         'password: Some("canary")',
         "credential: canary",
         "SECRETACCESSKEY: canary",
-        # HoraeDB prints its configuration as Rust's Debug form, on one line and on many.
+        # HoraeDB prints its configuration in Rust's Debug format, on one line or on several.
         'config:Config { object_store: S3(S3Options { key_id: "canary", key_secret: "ca\\"nary", endpoint: "http://192.0.2.1" }), obkv: '
         'ObkvConfig { password: "canary", client: C { sys_password: "canary" } } }',
         'S3Options {\n    key_id: "canary",\n    key_secret: "canary",\n}',
-        # An error about a file carries all of it in a string.
+        # An error about a file quotes the whole file in a string.
         'TomlError { original: Some("a = 1\\nkey_secret = \\"canary\\"\\npassword = \\"ca\\\\\\"nary\\"\\n") }',
         r'{"config": "password = \"canary\"\n", "n": 1}',
     ],
@@ -38,7 +38,7 @@ def test_values_of_secret_keys_are_masked(line: str) -> None:
     assert masked.startswith("before = 1\n") and masked.endswith("\nafter = 2")
 
 
-def test_what_is_beside_a_secret_in_a_debug_form_stays() -> None:
+def test_fields_next_to_a_secret_in_rust_debug_output_are_kept() -> None:
     masked = Redactor().mask('S3Options { key_secret: "ca\\"nary", endpoint: "http://192.0.2.1" }')
     assert masked == 'S3Options { key_secret: "********", endpoint: "http://192.0.2.1" }'
 
@@ -50,7 +50,7 @@ def test_other_text_is_left_alone(line: str) -> None:
 
 @pytest.mark.parametrize("login", ["horae:canary", "canary", "horae:c@nary"])
 def test_the_login_in_a_url_is_masked(login: str) -> None:
-    """Breaks when a proxy's password, whose variable doesn't sound secret, is in a diff or a log."""
+    """The name of a proxy variable doesn't suggest a secret, but its password must not appear in a diff or a log."""
     masked = Redactor().mask('A="1"\nHTTPS_PROXY="http://%s@proxy:3128"\nB="2"\n' % login)
     assert "nary" not in masked and masked.startswith('A="1"\nHTTPS_PROXY="http://') and masked.endswith('\nB="2"\n')
 
@@ -59,12 +59,12 @@ def test_quotes_are_kept() -> None:
     assert Redactor().mask('password = "x"') == 'password = "********"'
 
 
-def test_named_secrets_are_masked_anywhere_and_in_every_spelling() -> None:
+def test_named_secrets_are_masked_anywhere_even_if_escaped() -> None:
     redactor = Redactor(['can"ary\u00e9', "other"])
     assert redactor.mask('x can"ary\u00e9 y can\\"ary\u00e9 z can\\"ary\\u00e9 other') == "x ******** y ******** z ******** ********"
 
 
-def test_named_secrets_are_masked_in_what_rust_prints_of_them() -> None:
+def test_named_secrets_are_masked_in_rust_debug_output() -> None:
     secret = 'a"b\\c\u007f\td\u00e9'
     printed = 'note: "a\\"b\\\\c\\u{7f}\\td\u00e9"'
     assert Redactor([secret]).mask(printed) == 'note: "********"'
@@ -72,18 +72,18 @@ def test_named_secrets_are_masked_in_what_rust_prints_of_them() -> None:
     assert Redactor([secret]).mask(quoted) == 'original: "note = \\"********\\""'
 
 
-def test_a_secret_too_short_to_be_one_hides_nothing() -> None:
+def test_very_short_secrets_are_not_masked() -> None:
     assert Redactor(["", "1", "abc"]).mask("1 of abc") == "1 of abc"
 
 
-def test_a_tree_keeps_its_shape() -> None:
-    """Breaks when a secret gets into an archive as the value of a key, in a list, or inside of another text."""
+def test_masking_a_tree_hides_secrets_and_keeps_its_structure() -> None:
+    """A secret could reach an archive as the value of a key, in a list, or inside another string."""
     tree = {"store": {"key_secret": "canary", "bucket": "b"}, "limits": ["password=canary", 7], "passwords": ["canary"], "token": "", "port": 1}
     masked = {"store": {"key_secret": MASK, "bucket": "b"}, "limits": ["password=" + MASK, 7], "passwords": MASK, "token": "", "port": 1}
     assert Redactor().mask_tree(tree) == masked
     assert list(secrets_in(tree)) == ["canary", "canary", ""]
 
 
-def test_the_login_in_a_log_of_horaedb_is_masked() -> None:
+def test_the_authorization_in_a_horaedb_log_is_masked() -> None:
     line = 'Handle sql query begin, ctx:Context { timeout: None, authorization: Some("Basic YXBwOmNhbmFyeQ==") }, sql:SELECT 1'
     assert Redactor().mask(line) == line.replace("Basic YXBwOmNhbmFyeQ==", MASK)

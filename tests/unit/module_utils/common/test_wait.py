@@ -1,4 +1,4 @@
-"""Waiting keeps its rhythm and its bounds."""
+"""Polling keeps its interval and its timeout."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from tests.unit.helpers.clock import Clock
 
 
 def polling(clock, answers, cost=0.0):
-    seen = []
+    poll_times = []
 
     def poll(elapsed):
-        seen.append(round(elapsed, 3))
+        poll_times.append(round(elapsed, 3))
         clock.now += cost
-        return answers[min(len(seen), len(answers)) - 1]
+        return answers[min(len(poll_times), len(answers)) - 1]
 
-    return poll, seen
+    return poll, poll_times
 
 
 @pytest.mark.parametrize(
@@ -25,17 +25,17 @@ def polling(clock, answers, cost=0.0):
         ([None], 1, 0, [0], 0, None),
         ([None], 3, 0, [0, 0.5, 1.0], 1.0, None),
         ([None, "x", None, None, None], 3, 0, [0, 0.5, 1.0, 1.5, 2.0], 2.0, None),
-        ([None], 3, 0.2, [0, 0.5, 1.0], 1.2, None),  # start to start
-        ([None], 2, 2.0, [0, 2.0], 4.0, None),  # a look longer than the interval: the next one at once
+        ([None], 3, 0.2, [0, 0.5, 1.0], 1.2, None),  # the interval runs from start to start
+        ([None], 2, 2.0, [0, 2.0], 4.0, None),  # after a poll that exceeds the interval, the next poll starts immediately
         (["x"], 1, 0, [0, 0.5, 1.0, 1.5, 2.0, 2.5, 2.8], 2.8, "x"),
         ([None, "x"], 3, 0, [0, 0.5, 1.0, 1.5, 2.0, 2.5, 2.8], 2.8, "x"),
         (["x", "x", "x", "x", "x", "x", None], 3, 0, [0, 0.5, 1.0, 1.5, 2.0, 2.5, 2.8], 2.8, "it was ready only 1 of 3 times in a row"),
     ],
 )
-def test_wait(answers, times, cost, looks, elapsed, missing):
+def test_wait_polls_at_the_interval_until_success_or_timeout(answers, times, cost, looks, elapsed, missing):
     clock = Clock(100.0)
-    poll, seen = polling(clock, answers, cost)
+    poll, poll_times = polling(clock, answers, cost)
     waited = wait(poll, 2.8, 0.5, times, clock)
-    assert seen == looks
+    assert poll_times == looks
     assert waited.elapsed == pytest.approx(elapsed)
     assert waited.missing == missing

@@ -1,4 +1,4 @@
-"""The firewall rules of a host, with real files and imitated commands. The scenario access runs the real firewalls."""
+"""The firewall rules of a host, with real files and fake commands. The scenario `access` runs the real firewalls."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def run(host, check_mode=False, **options):
     return {**apply.apply_rules(changes, {**defaults, **options}), "steps": changes.steps, "warnings": changes.warnings}
 
 
-def test_check_mode_foresees_the_steps_and_a_second_run_has_none(host):
+def test_check_mode_predicts_the_steps_and_a_second_run_has_none(host):
     planned = run(host, check_mode=True)
     assert (host.table, host.stat(places.FOLDER)) == ("", None)
     assert run(host) == planned
@@ -105,7 +105,7 @@ def test_a_new_table_never_cuts_a_connection_to_horaemeta(host):
     assert run(host, rules=[META, {"name": "administrators", "ports": [2379], "networks": ["198.51.100.0/24"]}])["steps"]
 
 
-def test_other_firewalls_are_never_opened_to_everybody_by_default(host):
+def test_other_firewalls_are_never_opened_to_all_sources_by_default(host):
     host.put(ufw.UFW)
     host.put("/etc/ufw/ufw.conf", "ENABLED=yes\n")
     host.put("/usr/sbin/firewalld")
@@ -156,7 +156,7 @@ def test_sources_never_overlap():
     assert list(map(text_of, Ruleset((rule,), {"db1": ("192.0.2.21",)}).sources(rule))) == ["192.0.2.0/24", "198.51.100.7", "2001:db8::/32"]
 
 
-def test_a_source_that_is_no_address_never_reaches_a_file(host):
+def test_an_invalid_source_address_is_never_written_to_a_file(host):
     with pytest.raises(FirewallFailed):
         run(host, rules=[{**META, "networks": ["192.0.2.1 } accept"]}])
     assert host.stat(places.FOLDER) is None

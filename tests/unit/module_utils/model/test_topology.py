@@ -1,4 +1,4 @@
-"""The model travels through Jinja and JSON without loss, and what derives from it is derived once."""
+"""The topology is derived from the inventory once, and passes through Jinja and JSON without loss."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def test_everything_is_derived_from_the_inventory() -> None:
 
 
 @pytest.mark.parametrize(("members", "quorum"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)])
-def test_quorum(members: int, quorum: int) -> None:
+def test_the_quorum_is_a_majority_of_the_members(members: int, quorum: int) -> None:
     hosts = {"m%d" % n: {"ansible_host": "192.0.2.%d" % n} for n in range(members)}
     assert Case("", {}, start=(hosts, NODES)).built().topology.quorum == quorum
 
@@ -93,12 +93,12 @@ def test_quorum(members: int, quorum: int) -> None:
         ),
     ],
 )
-def test_environment_over_settings_over_variable_over_derived(variables: dict[str, object], count: int) -> None:
+def test_precedence_is_environment_then_settings_then_variable_then_derived_value(variables: dict[str, object], count: int) -> None:
     topology = Case("", {}, members={"meta2": variables}).built().topology
     assert [member.node_count for member in topology.members] == [3, count, 3]
 
 
-def test_a_nodes_environment_wins() -> None:
+def test_the_environment_of_a_data_node_overrides_its_settings() -> None:
     environment = {
         "HORAEDB_SERVER_ADDR": "db1.example.com",
         "HORAEMETA_SERVER_ADDR": "http://meta.example.com:2379",
@@ -125,13 +125,13 @@ def test_a_nodes_environment_wins() -> None:
     assert third.name == "192.0.2.23:8831"
 
 
-def test_ports_as_texts_are_numbers() -> None:
+def test_a_port_given_as_a_string_becomes_a_number() -> None:
     topology = Case("", {}, members={"*": {"horaemeta_http_port": " 8081 "}}).built().topology
     assert {member.http_port for member in topology.members} == {8081}
 
 
-def test_an_advertised_port_is_the_port() -> None:
-    """What the others dial is in the URL, and HoraeMeta's own port follows it."""
+def test_the_ports_of_a_member_follow_its_advertised_urls() -> None:
+    """Other hosts connect to the port in the URL, so HoraeMeta has to use that port."""
     settings = {"advertise-client-urls": "http://meta1.example.com:3379", "advertise-peer-urls": "http://meta1.example.com:3380"}
     topology = Case("", {}, members={"meta1": {"horaemeta_settings": settings}}).built().topology
     first = topology.members[0]
@@ -150,18 +150,21 @@ VIP = "http://vip.example.com:2379"
         (VIP, VIP, VIP, ["192.0.2.11:2379", "192.0.2.12:2379", "192.0.2.13:2379"]),
     ],
 )
-def test_meta_endpoint(endpoint: str, single: str, several: str, etcd: list[str]) -> None:
-    """With one member a proxy would protect nothing. With several HoraeDB loses its shard locks when the host of one is gone, unless the proxy has them all."""
-    one = {"one": {"ansible_host": "192.0.2.10"}}
+def test_horaedb_meta_endpoint_selects_the_meta_and_etcd_addresses(endpoint: str, single: str, several: str, etcd: list[str]) -> None:
+    """With one member a proxy would protect nothing.
+
+    With several, HoraeDB loses its shard locks when a member's host fails, unless the proxy covers all members.
+    """
+    single_host = {"one": {"ansible_host": "192.0.2.10"}}
     change = {"*": {"horaedb_meta_endpoint": endpoint}}
-    alone = Case("", {}, start=(one, one), nodes=change).built().topology.nodes[0]
+    alone = Case("", {}, start=(single_host, single_host), nodes=change).built().topology.nodes[0]
     assert (alone.meta_addr, alone.etcd_addrs) == (single, ("192.0.2.10:2379",))
     node = Case("", {}, nodes=change).built().topology.nodes[0]
     assert (node.meta_addr, node.etcd_addrs) == (several, tuple(etcd))
 
 
-def test_storage_directories() -> None:
-    """Local storage follows the data directory unless it names its own; remote storage has none."""
+def test_local_storage_defaults_to_the_data_directory() -> None:
+    """Local storage can set its own directory. Remote storage has no directory."""
     first, second, third = (
         Case(
             "",
@@ -183,5 +186,5 @@ def test_storage_directories() -> None:
 @pytest.mark.parametrize(
     ("store", "wal", "remote"), [("", "", False), ("Local", "RocksDB", False), ("S3", "Local", True), ("Local", "Kafka", True)]
 )
-def test_what_a_node_has_outside_of_its_own_disk(store: str, wal: str, remote: bool) -> None:
+def test_a_node_is_remote_if_its_store_or_wal_is_remote(store: str, wal: str, remote: bool) -> None:
     assert replace(good().nodes[0], store=store, wal=wal).remote is remote

@@ -1,4 +1,4 @@
-"""The order and the guards of the procedures. The cluster is a fake, and systemd is a list of requests. The scenarios run them on hosts."""
+"""The step order and the guards of the procedures, with a fake cluster and recorded systemd requests. The scenarios run them on hosts."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def on_db1(monkeypatch, tmp_path):
     return make
 
 
-def test_a_data_node_returns_with_its_shards_and_is_protected_meanwhile(world, on_db1):
+def test_a_data_node_restart_protects_its_shards_and_waits_for_them(world, on_db1):
     context = on_db1(world)
     assert run(context, "restart_data_node", {}) == {}
     assert context.machine.requests == ["horaedb restarted"]
@@ -69,7 +69,7 @@ def test_a_data_node_returns_with_its_shards_and_is_protected_meanwhile(world, o
 
 @pytest.mark.parametrize("procedure", ["restart_data_node", "take_data_node_out"])
 @pytest.mark.parametrize("kind", ["cluster.not_ready", "procedure.orphaned"])
-def test_nothing_stops_beside_a_dead_node_or_without_a_controller(world, on_db1, procedure, kind):
+def test_nothing_stops_if_another_node_or_the_controller_is_down(world, on_db1, procedure, kind):
     context = on_db1(world)
     context.machine.is_orphan = kind == "procedure.orphaned"
     if kind == "cluster.not_ready":
@@ -112,7 +112,7 @@ def test_the_only_member_restarts_while_the_data_node_is_down(make_world, on_db1
 
 
 @pytest.mark.parametrize(("options", "at_boot"), [({"manual": True}, False), ({"disk_lost": True}, False), ({}, True)])
-def test_a_boot_starts_no_data_node_without_its_disk(world, on_db1, options, at_boot):
+def test_a_manual_or_lost_disk_downtime_disables_the_start_at_boot(world, on_db1, options, at_boot):
     context = on_db1(world)
     assert run(context, "take_data_node_out", options) == {}
     assert context.machine.options["at_boot"] is at_boot and context.machine.options["protection"]
@@ -124,7 +124,7 @@ def test_a_boot_starts_no_data_node_without_its_disk(world, on_db1, options, at_
     [(True, False, True, ["systemd-tmpfiles"]), (False, False, True, []), (True, True, True, []), (True, False, False, [])],
 )
 def test_directories_are_only_created_for_a_lost_disk(world, on_db1, disk_lost, check_mode, is_installed, commands):
-    """Breaks when a node can't start on a new disk, or when it starts on an empty directory because its disk is unmounted."""
+    """A node needs its directories on a new disk. It must not start on an empty directory if its disk is only unmounted."""
     context = replace(on_db1(world), check_mode=check_mode)
     if not is_installed:
         context.machine.files.clear()

@@ -1,4 +1,4 @@
-"""The SELinux module of a host. The commands are imitated, because no test host has SELinux."""
+"""The SELinux module of a host. The commands are faked, because no test host has SELinux."""
 
 from __future__ import annotations
 

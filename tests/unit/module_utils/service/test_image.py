@@ -1,4 +1,4 @@
-"""A daemon that a container engine runs: its image is a part of the generation, fetched and proved before anything is switched."""
+"""Daemons in containers. The image is part of the generation, and is fetched and verified before the switch."""
 
 from __future__ import annotations
 
@@ -42,34 +42,34 @@ def host(new_host: Callable[..., EngineHost]) -> EngineHost:
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_an_image_is_pulled_proved_and_run_and_a_second_run_does_nothing(new_host: Callable[..., EngineHost], engine: str) -> None:
+def test_an_image_is_pulled_verified_and_started_only_once(new_host: Callable[..., EngineHost], engine: str) -> None:
     host = new_host(engine)
-    wanted = image_options(pinned(1), engine=engine)
-    result = converge(host, wanted)
+    module_options = image_options(pinned(1), engine=engine)
+    result = converge(host, module_options)
     assert (result["started"], result["version"], result["stale"]) == (True, "tinyd 1.0", False)
     assert [words[1] for words in host.commands if words[0].endswith(engine)] == ["pull", "run"]
     assert pinned(1) in (host.read("/etc/systemd/system/tiny.service") or b"").decode()
     assert manifest_of(host, result["generation"])["image"] == pinned(1)
     points = host.points
-    assert converge(host, wanted)["changed"] is False
+    assert converge(host, module_options)["changed"] is False
     assert host.points == points
 
 
-def test_the_proof_runs_under_the_sandbox_of_the_unit_and_as_nobody(host: EngineHost) -> None:
+def test_the_version_check_runs_sandboxed_as_the_user_nobody(host: EngineHost) -> None:
     converge(host, image_options(pinned(1)))
-    proof = next(words for words in host.commands if words[1] == "run")
-    assert proof[-2:] == [pinned(1), "--version"]
-    assert {"--cap-drop=all", "--read-only", "--security-opt=no-new-privileges", "--pull=never", "--user=65534:65534"} <= set(proof)
-    assert "--entrypoint=/usr/bin/tinyd" in proof, "upstream's own entrypoint starts other things as well"
+    command = next(words for words in host.commands if words[1] == "run")
+    assert command[-2:] == [pinned(1), "--version"]
+    assert {"--cap-drop=all", "--read-only", "--security-opt=no-new-privileges", "--pull=never", "--user=65534:65534"} <= set(command)
+    assert "--entrypoint=/usr/bin/tinyd" in command, "upstream's own entrypoint starts other things as well"
 
 
 def test_an_archive_is_sent_only_to_a_host_that_lacks_its_image(host: EngineHost) -> None:
     host.mkdir("/opt/tiny", 0o750, "root")
-    wanted = image_options(archived(1), image={"archive": True})
-    assert run.run(host, wanted)["needs"] == ["image"]
+    module_options = image_options(archived(1), image={"archive": True})
+    assert run.run(host, module_options)["needs"] == ["image"]
     pathlib.Path(host.at("/tmp/image")).write_text(archived(1))
-    sent = image_options(archived(1), image={"archive": True, "path": "/tmp/image"})
-    assert run.run(host, sent)["started"]
+    with_archive = image_options(archived(1), image={"archive": True, "path": "/tmp/image"})
+    assert run.run(host, with_archive)["started"]
     assert "needs" not in run.run(host, image_options(archived(1), "a = 2\n", image={"archive": True}))
 
 
@@ -97,7 +97,7 @@ def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> Non
         (lambda host: setattr(host, "down", "Cannot connect to the Docker daemon"), "doesn't answer on this host.*Cannot connect"),
     ],
 )
-def test_what_cannot_be_had_or_proved_leaves_the_old_one_running(host: EngineHost, break_: Callable[[EngineHost], None], words: str) -> None:
+def test_a_failed_pull_or_verification_leaves_the_old_generation_running(host: EngineHost, break_: Callable[[EngineHost], None], words: str) -> None:
     first = converge(host, image_options(pinned(1)))
     break_(host)
     with pytest.raises(Refused, match=words):
@@ -122,7 +122,7 @@ def test_an_image_that_cannot_run_is_explained(said: Ran, remedy: str) -> None:
     assert remedy in image.explain(said)
 
 
-def test_a_login_is_in_a_file_of_root_while_it_is_needed_and_nowhere_else(host: EngineHost) -> None:
+def test_the_registry_login_is_only_in_a_temporary_file(host: EngineHost) -> None:
     host.login_wanted = "auth"
     result = converge(host, image_options(pinned(1), image={"username": "me", "password": CANARY}))
     assert result["started"] and json.loads(host.logins[0])["auths"]["registry.example.com"]["auth"]
@@ -132,33 +132,33 @@ def test_a_login_is_in_a_file_of_root_while_it_is_needed_and_nowhere_else(host: 
     assert CANARY not in json.dumps(result)
 
 
-def test_a_login_that_a_kill_left_is_removed_by_the_next_run(new_host: Callable[..., EngineHost]) -> None:
-    wanted = image_options(pinned(1), image={"username": "me", "password": CANARY})
-    whole = new_host()
-    converge(whole, wanted)
-    for point in range(1, whole.points + 1):
+def test_the_run_after_a_kill_converges_and_leaves_no_login_file(new_host: Callable[..., EngineHost]) -> None:
+    module_options = image_options(pinned(1), image={"username": "me", "password": CANARY})
+    uninterrupted = new_host()
+    converge(uninterrupted, module_options)
+    for point in range(1, uninterrupted.points + 1):
         host = new_host()
         host.kill_at = point
         with pytest.raises(Killed):
-            converge(host, wanted)
+            converge(host, module_options)
         host.kill_at, host.dead = None, False
-        converge(host, wanted)
-        assert host.systemd.pid and converge(host, wanted)["changed"] is False, point
-        assert host.names("/opt/tiny/generations") == [from_options(wanted).generation], point
+        converge(host, module_options)
+        assert host.systemd.pid and converge(host, module_options)["changed"] is False, point
+        assert host.names("/opt/tiny/generations") == [from_options(module_options).generation], point
 
 
-def test_docker_hub_is_also_known_by_its_old_name() -> None:
+def test_a_docker_hub_login_also_covers_the_legacy_address() -> None:
     assert sorted(json.loads(image.login("docker.io/a/b@x", "u", "p"))["auths"]) == ["docker.io", "https://index.docker.io/v1/"]
 
 
-def test_a_certificate_is_demanded_unless_it_is_waived(host: EngineHost) -> None:
+def test_a_pull_verifies_tls_unless_tls_verify_is_false(host: EngineHost) -> None:
     converge(host, image_options(pinned(1)))
     converge(host, image_options(pinned(2), image={"tls_verify": False}))
     pulls = [words for words in host.commands if words[1] == "pull"]
     assert ["--tls-verify=false" in words for words in pulls] == [False, True]
 
 
-def test_a_vanished_image_is_fetched_again_and_costs_no_restart(host: EngineHost) -> None:
+def test_a_deleted_image_is_fetched_again_without_a_restart(host: EngineHost) -> None:
     converge(host, image_options(pinned(1)))
     pid = host.systemd.pid
     host.images.clear()
@@ -167,7 +167,7 @@ def test_a_vanished_image_is_fetched_again_and_costs_no_restart(host: EngineHost
     assert host.images == {pinned(1)}
 
 
-def test_old_images_go_with_their_last_generation(host: EngineHost) -> None:
+def test_an_old_image_is_removed_with_its_last_generation(host: EngineHost) -> None:
     for number in range(1, 7):
         for config in ("a = 1\n", "a = 2\n"):
             converge(host, image_options(pinned(number), config, state="restarted", keep=1))
@@ -175,21 +175,21 @@ def test_old_images_go_with_their_last_generation(host: EngineHost) -> None:
     assert host.images == kept == {pinned(5), pinned(6)}
 
 
-def test_an_image_that_somebody_else_uses_stays(host: EngineHost) -> None:
+def test_an_image_that_is_still_in_use_is_kept(host: EngineHost) -> None:
     host.in_use = {pinned(1)}
     for number in range(1, 5):
         converge(host, image_options(pinned(number), state="restarted", keep=0))
     assert host.images == {pinned(1), pinned(3), pinned(4)}
 
 
-def test_a_rollback_goes_back_to_the_image_before(host: EngineHost) -> None:
+def test_a_rollback_returns_to_the_previous_image(host: EngineHost) -> None:
     first = converge(host, image_options(pinned(1)))
     result = converge(host, image_options(pinned(2), "crash\n", state="restarted"))
     assert (result["rolled_back"], result["running"]) == (True, first["generation"])
     assert pinned(1) in (host.read("/etc/systemd/system/tiny.service") or b"").decode()
 
 
-def test_the_method_is_switched_like_any_other_change_and_back(host: EngineHost) -> None:
+def test_a_daemon_can_switch_from_binary_to_image_and_back(host: EngineHost) -> None:
     binary = converge(host, options())
     staged = converge(host, image_options(pinned(1)))
     assert (staged["stale"], staged["running"]) == (True, binary["generation"])
@@ -198,14 +198,14 @@ def test_the_method_is_switched_like_any_other_change_and_back(host: EngineHost)
     assert back["running"] == binary["generation"]
 
 
-def test_the_diff_names_image_and_binary(host: EngineHost) -> None:
+def test_check_mode_shows_the_new_image_without_fetching_it(host: EngineHost) -> None:
     converge(host, options())
     entries = converge(host, image_options(pinned(1)), check_mode=True, with_diff=True)["diff"]
     assert next(entry for entry in entries if entry["after_header"] == "image")["after"] == pinned(1) + "\n"
     assert not host.images, "check mode fetches nothing"
 
 
-def test_what_is_removed_takes_its_images_along(host: EngineHost) -> None:
+def test_removing_a_daemon_removes_its_images(host: EngineHost) -> None:
     converge(host, image_options(pinned(1)))
     result = converge(host, image_options(pinned(1), state="absent"))
     assert not host.images and any(pinned(1) in step for step in result["steps"])
@@ -220,26 +220,26 @@ def test_what_is_removed_takes_its_images_along(host: EngineHost) -> None:
         ({"program": "tinyd"}, "absolute path"),
     ],
 )
-def test_wrong_images_are_refused(host: EngineHost, change: Any, words: str) -> None:
+def test_invalid_image_options_are_refused(host: EngineHost, change: Any, words: str) -> None:
     with pytest.raises(Refused, match=words):
         converge(host, image_options(pinned(1), image=change))
     assert host.points == 0
 
 
-def test_a_lost_manifest_comes_back_with_the_version(host: EngineHost) -> None:
+def test_a_lost_manifest_is_written_again_with_the_version(host: EngineHost) -> None:
     result = converge(host, image_options(pinned(1)))
     host.remove("/opt/tiny/current/manifest.json")
     converge(host, image_options(pinned(1)))
     assert manifest_of(host, result["generation"])["version"] == "tinyd 1.0"
 
 
-def test_a_look_by_a_shell_line_asks_for_the_image_too() -> None:
-    wanted = from_options(image_options(pinned(1)))
-    assert wanted.image and " ".join(image.question(wanted.image)) in shell_inspection.script(wanted).replace("'", "")
+def test_the_shell_inspection_also_checks_for_the_image() -> None:
+    desired = from_options(image_options(pinned(1)))
+    assert desired.image and " ".join(image.question(desired.image)) in shell_inspection.script(desired).replace("'", "")
     engine = "stat 81ed 0 0 9 1.000000000 5 /usr/bin/podman"
-    assert image.present(shell_inspection._Seen(wanted, engine + "\nimage\nover"), wanted.image)
+    assert image.present(shell_inspection._Seen(desired, engine + "\nimage\nover"), desired.image)
     with pytest.raises(shell_inspection.NotSeen):
-        image.present(shell_inspection._Seen(wanted, engine + "\nover"), wanted.image)
+        image.present(shell_inspection._Seen(desired, engine + "\nover"), desired.image)
 
 
 def test_a_unit_that_does_not_name_the_image_is_refused() -> None:
@@ -247,6 +247,6 @@ def test_a_unit_that_does_not_name_the_image_is_refused() -> None:
         from_options(dict(image_options(pinned(1)), unit=options()["unit"]))
 
 
-def test_a_binary_s_generation_is_what_it_was_before_there_were_images() -> None:
-    """Otherwise the next release of the collection would restart every daemon for nothing."""
+def test_image_support_does_not_change_the_generation_of_a_binary() -> None:
+    """Otherwise the next release of the collection would restart every daemon needlessly."""
     assert from_options(options()).generation == "fa81af2fb460"

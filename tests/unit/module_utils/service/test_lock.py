@@ -1,4 +1,4 @@
-"""One run at a time, and nobody waits for ever."""
+"""The service lock admits one run at a time and limits the wait."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.lock impor
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 
 
-def test_the_second_is_told_who_holds_it(tmp_path: pathlib.Path) -> None:
+def test_a_lock_timeout_names_the_holder(tmp_path: pathlib.Path) -> None:
     path = str(tmp_path / "root" / ".lock")
     with (
         locked(path, 1),
@@ -30,7 +30,7 @@ def hold(path: str, taken: str) -> None:
         time.sleep(60)
 
 
-def test_a_killed_holder_lets_go(tmp_path: pathlib.Path) -> None:
+def test_killing_the_holder_releases_the_lock(tmp_path: pathlib.Path) -> None:
     path, taken = str(tmp_path / ".lock"), tmp_path / "taken"
     process = multiprocessing.get_context("spawn").Process(target=hold, args=(path, str(taken)))
     process.start()
@@ -44,7 +44,7 @@ def test_a_killed_holder_lets_go(tmp_path: pathlib.Path) -> None:
     process.join(5)
 
 
-def test_a_lock_that_was_removed_with_its_folder_is_taken_anew(tmp_path: pathlib.Path) -> None:
+def test_a_lock_whose_file_was_deleted_can_be_taken_again(tmp_path: pathlib.Path) -> None:
     path = tmp_path / ".lock"
     with locked(str(path), 1):
         path.unlink()
@@ -52,7 +52,7 @@ def test_a_lock_that_was_removed_with_its_folder_is_taken_anew(tmp_path: pathlib
             pass
 
 
-def test_without_create_nothing_appears_and_nothing_is_written(tmp_path: pathlib.Path) -> None:
+def test_no_lock_file_is_created_or_written_without_create_and_trace(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "root" / ".lock"
     with locked(str(path), 1, create=False, trace=False):
         assert not path.parent.exists()

@@ -1,4 +1,4 @@
-"""Why a daemon isn't ready, chosen from logs as the real daemons of 2.1.0 write them."""
+"""Log excerpts that explain why a daemon isn't ready. The samples have the format of the real 2.1.0 daemons."""
 
 from __future__ import annotations
 
@@ -42,13 +42,13 @@ def failed_to_run(cause: str) -> str:
         "(#500)start embed etcd, cause:listen tcp 192.0.2.1:2380: bind: cannot assign requested address",
     ],
 )
-def test_a_member_that_can_not_start(cause: str) -> None:
-    said = "2026-11-27T09:46:05.650Z error horaemeta-server/main.go:124 fail to run server: " + cause
-    assert excerpt(failed_to_run(cause), 20) == said
-    assert excerpt(failed_to_run(cause) * 5, 20) == said, "of a crash loop once"
+def test_the_start_error_of_a_member_is_shown_once(cause: str) -> None:
+    expected = "2026-11-27T09:46:05.650Z error horaemeta-server/main.go:124 fail to run server: " + cause
+    assert excerpt(failed_to_run(cause), 20) == expected
+    assert excerpt(failed_to_run(cause) * 5, 20) == expected, "of a crash loop once"
 
 
-def test_an_error_with_two_texts_of_the_same_cause() -> None:
+def test_the_verbose_copy_of_an_error_is_omitted() -> None:
     line = (
         '2026-11-27T09:46:59.049Z\terror\thoraemeta-server/main.go:124\tfail to run server\t{"error": "could not be parsed to topologyType, '
         'rawString:sttic: (#500)parse topology type, cause:<nil>", "errorVerbose": "(#500)parse topology type, cause:<nil>\\ncould not be"}\n'
@@ -56,8 +56,8 @@ def test_an_error_with_two_texts_of_the_same_cause() -> None:
     assert excerpt(META_CONFIG + line + META_FRAMES, 20).endswith("rawString:sttic: (#500)parse topology type, cause:<nil>")
 
 
-def test_a_panic_of_go_without_its_goroutines() -> None:
-    """On a half written etcd directory: the logger's output, and then standard error."""
+def test_a_go_panic_is_shown_without_its_goroutines() -> None:
+    """The output for a half-written etcd directory: first the log, then standard error."""
     text = META_CONFIG + (
         "panic: failed to open database\n\n"
         "goroutine 135 [running]:\n"
@@ -71,7 +71,7 @@ def test_a_panic_of_go_without_its_goroutines() -> None:
     assert excerpt(text, 20) == "panic: failed to open database"
 
 
-def test_a_crash_of_go_says_which_signal() -> None:
+def test_a_go_segfault_is_reduced_to_its_panic_line() -> None:
     text = META_CONFIG + (
         "panic: runtime error: invalid memory address or nil pointer dereference\n"
         "[signal SIGSEGV: segmentation violation code=0x1 addr=0x18 pc=0xd0c0a4]\n\n"
@@ -82,7 +82,7 @@ def test_a_crash_of_go_says_which_signal() -> None:
     assert excerpt(text, 20) == "panic: runtime error: invalid memory address or nil pointer dereference"
 
 
-def test_a_file_that_can_not_be_read_is_told_by_both_streams() -> None:
+def test_an_invalid_config_shows_the_log_error_and_the_panic() -> None:
     text = (
         '2026-11-27T09:46:56.475Z\tinfo\tconfig/config.go:385\ttoml config value\t{"config": "addr = [\\n"}\n'
         '2026-11-27T09:46:56.475Z\terror\tconfig/config.go:389\terr\t{"error": "toml: array is incomplete"}\n'
@@ -117,7 +117,7 @@ def heartbeats(count: int) -> str:
     return "".join(HEARTBEAT % (second, second, second) for second in range(count))
 
 
-def test_a_panic_before_the_configuration_frames_and_heartbeats() -> None:
+def test_a_panic_is_shown_without_configuration_frames_or_heartbeats() -> None:
     panic = (
         "2026-11-27 10:00:01.000 ERRO [src/components/panic_ext/src/lib.rs:57] thread 'main' panicked 'RocksDB WAL not bundled!' "
         'at "src/horaedb/src/setup.rs:154"'
@@ -126,7 +126,7 @@ def test_a_panic_before_the_configuration_frames_and_heartbeats() -> None:
     assert excerpt(text, 20) == panic
 
 
-def test_a_cause_in_the_middle_of_what_repeats_itself() -> None:
+def test_an_error_that_repeats_between_heartbeats_is_shown_once() -> None:
     cause = (
         "2026-11-27 10:00:0%d.000 ERRO [src/cluster/src/shard_lock_manager.rs:100] Failed to open shard, shard_id:%d, err:Failed to grant lease, "
         "err:transport error: error trying to connect: tcp connect error: Connection refused (os error 111)"
@@ -164,13 +164,13 @@ REFUSED = 'status: Unavailable, message: "error trying to connect: tcp connect e
         ),
     ],
 )
-def test_the_three_forms_of_rusts_frames(text: str, told: str) -> None:
-    said = excerpt(text, 20)
-    assert said.endswith(told)
-    assert "start_thread" not in said and "Backtrace" not in said and "unknown" not in said
+def test_all_three_forms_of_rust_backtraces_are_removed(text: str, told: str) -> None:
+    output = excerpt(text, 20)
+    assert output.endswith(told)
+    assert "start_thread" not in output and "Backtrace" not in output and "unknown" not in output
 
 
-def test_what_horaemeta_said_is_passed_on_without_its_stack() -> None:
+def test_a_quoted_horaemeta_error_is_shown_without_its_stack() -> None:
     quoted = (
         "2026-11-27 10:00:01.000 ERRO [src/components/panic_ext/src/lib.rs:57] thread 'main' panicked 'Fail to create default schema: "
         'CreateSchemaWithCause { catalog: "horaedb", schema: "public", source: BadResponse { code: 404, msg: "grpc alloc schema id'
@@ -183,14 +183,14 @@ def test_what_horaemeta_said_is_passed_on_without_its_stack() -> None:
         "github.com/apache/incubator-horaedb-meta/pkg/coderr.(*codeError).WithCausef\n\t/build/pkg/coderr/error.go:91\n"
         "net/http.(*conn).serve\n\t/usr/local/go/src/net/http/server.go:3311.\n"
     )
-    told = excerpt(DB_CONFIG + quoted + "\n" + DB_FRAMES + plain, 20)
-    assert "/build" not in told and "coderr" not in told and "Backtrace" not in told
-    first, second = told.splitlines()
+    output = excerpt(DB_CONFIG + quoted + "\n" + DB_FRAMES + plain, 20)
+    assert "/build" not in output and "coderr" not in output and "Backtrace" not in output
+    first, second = output.splitlines()
     assert first.endswith("msg: \"grpc alloc schema id\" } }' at \"src/server/src/server.rs:229\"")
     assert second.endswith("(#404)cluster not found, cause:cluster name:nope")
 
 
-def test_a_file_that_an_error_quotes_is_left_out_and_a_panic_without_a_logger_is_found() -> None:
+def test_a_panic_on_stderr_is_shown_without_the_quoted_file() -> None:
     text = (
         "thread 'main' panicked at src/horaedb/bin/horaedb-server.rs:84:65:\n"
         'Failed to parse config.: ParseToml { path: "/etc/horaedb/horaedb.toml", source: Error { inner: TomlError { message: "invalid type: map, '
@@ -205,38 +205,38 @@ def test_a_file_that_an_error_quotes_is_left_out_and_a_panic_without_a_logger_is
     )
 
 
-def test_errors_without_a_panic_have_what_was_done_last_beside_them() -> None:
+def test_errors_without_a_panic_are_followed_by_the_last_lines() -> None:
     error = "2026-11-27 10:00:01.000 ERRO [src/a.rs:1] Failed to open shard"
     last = ["2026-11-27 10:00:0%d.000 INFO [src/a.rs:2] step %s" % (n, word) for n, word in enumerate("abcd")]
     assert excerpt("\n".join([error, *last]), 20).splitlines() == [error, *last[1:]]
 
 
-def test_without_an_error_there_are_warnings_and_without_those_what_was_done_last() -> None:
+def test_a_log_without_errors_shows_warnings_and_the_last_lines() -> None:
     warning = "2026-11-27 10:00:01.000 WARN [src/a.rs:1] retrying"
     info = ["2026-11-27 10:00:02.000 INFO [src/a.rs:2] step %s" % word for word in "abcdef"]
     assert excerpt("\n".join([*info, warning]), 20).splitlines() == [*info[3:], warning]
     assert excerpt("\n".join(info), 4).splitlines() == info[2:]
 
 
-def test_the_same_error_of_two_requests_is_told_once() -> None:
+def test_the_same_error_of_two_requests_is_shown_once() -> None:
     error = '2026-11-27 10:31:2%d.140 ERRO [src/proxy/src/grpc/sql_query.rs:58] Failed, request_id: RequestId("%s"), err:Table not found'
     requests = [error % (8, "c280dbd3-da06-46ed-91a4-8175b692abad"), error % (9, "8a88457b-fd23-482c-9387-85807e4139a8")]
     assert excerpt("\n".join(requests), 20) == requests[0]
 
 
-def test_of_many_errors_panics_come_first_and_then_the_earliest() -> None:
+def test_the_line_limit_keeps_panics_and_the_earliest_errors() -> None:
     errors = ["2026-11-27 10:00:01.000 ERRO [src/a.rs:1] error %s" % chr(97 + n) for n in range(26)]
     panic = "2026-11-27 10:00:03.000 ERRO [src/b.rs:1] thread 'main' panicked 'x' at \"src/c.rs:1\""
     assert excerpt("\n".join([*errors, panic]), 5).splitlines() == [*errors[:4], panic]
 
 
-def test_a_long_error_keeps_its_cause_and_a_secret_is_masked_before_anything_is_cut() -> None:
-    long = "2026-11-27 10:00:01.000 ERRO [src/a.rs:1] Failed, key_secret: \"canary%s\" %s, err:Connection refused" % ("x" * 400, "plan " * 400)
-    told = excerpt(long, 20, Redactor(["canary"]).mask)
-    assert len(told) < 1100 and told.endswith(", err:Connection refused") and "canary" not in told and "xxx" not in told
+def test_a_shortened_error_keeps_its_cause_and_masks_secrets() -> None:
+    long_line = "2026-11-27 10:00:01.000 ERRO [src/a.rs:1] Failed, key_secret: \"canary%s\" %s, err:Connection refused" % ("x" * 400, "plan " * 400)
+    output = excerpt(long_line, 20, Redactor(["canary"]).mask)
+    assert len(output) < 1100 and output.endswith(", err:Connection refused") and "canary" not in output and "xxx" not in output
 
 
-def test_a_log_in_another_form_has_its_last_lines_each_once() -> None:
+def test_an_unknown_log_format_shows_its_last_lines_without_duplicates() -> None:
     text = "[NOTICE] (1) : starting\n[ALERT] (1) : cannot bind\n[ALERT] (2) : cannot bind\nlast\n"
     assert excerpt(text, 2) == "[ALERT] (2) : cannot bind\nlast"
     assert excerpt("", 20) == ""

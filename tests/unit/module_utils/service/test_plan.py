@@ -1,4 +1,4 @@
-"""What is missing, as a pure function: a table of what may be found on a host and the steps that follow."""
+"""The plan is a pure function. A table maps the states of a host to the required steps."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ TABLE = [
 
 
 @pytest.mark.parametrize(("case", "found", "state", "steps"), TABLE, ids=["%s, %s" % (case, state) for case, _f, state, _s in TABLE])
-def test_plan(case: str, found: Found, state: str, steps: List[str]) -> None:
+def test_each_host_state_gets_the_expected_steps(case: str, found: Found, state: str, steps: List[str]) -> None:
     assert [step.do for step in plan(WANTED, found, state)] == steps, case
 
 
@@ -81,7 +81,7 @@ def test_started_never_restarts_a_running_process(found: Found) -> None:
     assert not found.service.up or "restart" not in verbs
 
 
-def test_force_counts_for_restarted_only() -> None:
+def test_force_only_affects_the_state_restarted() -> None:
     assert plan(WANTED, DONE, "started", force=True) == ()
     assert [s.do for s in plan(WANTED, DONE, "restarted", force=True)] == ["age", "restart", "ready", "settle"]
 
@@ -97,21 +97,21 @@ def test_force_counts_for_restarted_only() -> None:
         (replace(DONE, distrusted="i6"), False),
     ],
 )
-def test_stale(found: Found, expected: bool) -> None:
+def test_an_outdated_or_distrusted_process_is_stale(found: Found, expected: bool) -> None:
     assert stale(WANTED, found) is expected
 
 
 def test_the_sysusers_file_is_written_first() -> None:
-    found = Found(outside=(Damage("/etc/tmpfiles.d/tiny.conf", "missing"), Damage("/etc/sysusers.d/tiny.conf", "missing")))
-    written = [step.arg for step in plan(WANTED, found, "started") if step.do == "outside"]
+    host_state = Found(outside=(Damage("/etc/tmpfiles.d/tiny.conf", "missing"), Damage("/etc/sysusers.d/tiny.conf", "missing")))
+    written = [step.arg for step in plan(WANTED, host_state, "started") if step.do == "outside"]
     assert written == ["/etc/sysusers.d/tiny.conf", "/etc/tmpfiles.d/tiny.conf"]
 
 
 def test_generations_in_use_are_never_pruned() -> None:
     spare = tuple("%012x" % n for n in range(5))
-    found = replace(STAGED, generations=(*spare, OLD, "p" * 12, NEW), previous="p" * 12, links=("/etc/x",))
-    assert [s.arg for s in plan(WANTED, found, "started", keep=0) if s.do == "prune"] == list(spare)
-    assert [s.arg for s in plan(WANTED, found, "started", keep=3) if s.do == "prune"] == list(spare[:2])
+    host_state = replace(STAGED, generations=(*spare, OLD, "p" * 12, NEW), previous="p" * 12, links=("/etc/x",))
+    assert [s.arg for s in plan(WANTED, host_state, "started", keep=0) if s.do == "prune"] == list(spare)
+    assert [s.arg for s in plan(WANTED, host_state, "started", keep=3) if s.do == "prune"] == list(spare[:2])
 
 
 def test_a_run_with_nothing_to_do_does_not_prune() -> None:

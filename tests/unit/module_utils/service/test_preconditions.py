@@ -1,4 +1,4 @@
-"""Ports, space and data that must be there."""
+"""Preconditions of a start: free ports and disk space."""
 
 from __future__ import annotations
 
@@ -42,9 +42,9 @@ PROC: Any = Proc(
 )
 
 
-def test_listeners_are_read_from_both_tables() -> None:
-    found = [(one.address, one.port) for table in (TCP, TCP6) for one in preconditions.listeners(table)]
-    assert found == [("127.0.0.1", 8080), ("::", 2375), ("192.0.2.11", 2376)]
+def test_listeners_are_read_from_the_ipv4_and_ipv6_tables() -> None:
+    endpoints = [(listener.address, listener.port) for table in (TCP, TCP6) for listener in preconditions.listeners(table)]
+    assert endpoints == [("127.0.0.1", 8080), ("::", 2375), ("192.0.2.11", 2376)]
 
 
 @pytest.mark.parametrize(
@@ -62,7 +62,7 @@ def test_a_taken_port_is_refused_with_its_holder(port: int, bind: str, holder: s
 
 
 @pytest.mark.parametrize(("port", "bind"), [(8080, "192.0.2.11"), (8081, "0.0.0.0"), (2376, "127.0.0.1")])
-def test_a_free_port_is_not(port: int, bind: str) -> None:
+def test_a_free_port_is_accepted(port: int, bind: str) -> None:
     preconditions.ports(PROC, [port], bind)
 
 
@@ -71,7 +71,7 @@ def test_a_real_listener_is_found() -> None:
         preconditions.ports(TargetHost(None), [server.getsockname()[1]], "0.0.0.0")
 
 
-def test_space_names_every_full_filesystem(tmp_path: pathlib.Path) -> None:
+def test_a_lack_of_space_is_refused_with_the_path_and_sizes(tmp_path: pathlib.Path) -> None:
     host = TargetHost(None)
     preconditions.space(host, {str(tmp_path / "not" / "there"): 1})
     with pytest.raises(Refused, match="(?s)/not/there has .* MiB free, but .* MiB are needed"):

@@ -1,4 +1,4 @@
-"""Options to desired state: what is refused, and what a generation's name depends on."""
+"""Converting options to the desired state: invalid options, and the inputs of a generation's name."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from tests.unit.helpers.daemon_fakes import UNIT, binary, options
         {"root": "/opt/other"},
     ],
 )
-def test_whatever_a_restart_would_change_names_another_generation(change: Dict[str, Any]) -> None:
+def test_a_change_that_needs_a_restart_creates_a_new_generation(change: Dict[str, Any]) -> None:
     assert from_options(options()).generation != from_options(options(**change)).generation
 
 
@@ -44,13 +44,13 @@ def test_whatever_a_restart_would_change_names_another_generation(change: Dict[s
         {"keep": 9},
     ],
 )
-def test_what_the_process_never_sees_does_not(change: Dict[str, Any]) -> None:
+def test_a_change_that_needs_no_restart_keeps_the_generation(change: Dict[str, Any]) -> None:
     assert from_options(options()).generation == from_options(options(**change)).generation
 
 
-def test_the_order_of_environment_variables_means_nothing() -> None:
-    one, two = ({"A": "1", "B": "2"}, {"B": "2", "A": "1"})
-    assert from_options(options(environment=one)).generation == from_options(options(environment=two)).generation
+def test_the_order_of_environment_variables_does_not_affect_the_generation() -> None:
+    in_order, in_reverse = ({"A": "1", "B": "2"}, {"B": "2", "A": "1"})
+    assert from_options(options(environment=in_order)).generation == from_options(options(environment=in_reverse)).generation
 
 
 @pytest.mark.parametrize(
@@ -79,7 +79,7 @@ def test_the_order_of_environment_variables_means_nothing() -> None:
         ({"environment": {"HORAE_GENERATION": "x"}}, "set by the unit"),
     ],
 )
-def test_contradictions_are_refused_with_what_to_change(change: Dict[str, Any], words: str) -> None:
+def test_invalid_options_get_a_specific_error(change: Dict[str, Any], words: str) -> None:
     with pytest.raises(Refused, match=words):
         from_options(options(**change))
 
@@ -92,20 +92,20 @@ def test_placeholders_are_filled() -> None:
 
 
 @pytest.mark.parametrize("unit", [None, "", "[Service]\nEnvironment=A=1\n", "# HORAE_GENERATION=x\n"])
-def test_a_unit_of_somebody_else_names_no_generation(unit: Any) -> None:
+def test_a_foreign_unit_has_no_generation(unit: Any) -> None:
     assert generation_of(unit) is None
 
 
-def test_numbers_and_booleans_of_the_environment_are_texts() -> None:
-    """Breaks when what preflight has let through stops the deployment, when HoraeDB gets True, or when quotes around a number restart it."""
+def test_numbers_and_booleans_in_the_environment_become_strings() -> None:
+    """Preflight accepts these values. HoraeDB must get `true` instead of `True`, and quoting a number must not cause a restart."""
     bare, quoted = {"LEASE_SEC": 10, "PICK": True, "RATIO": 0.5}, {"LEASE_SEC": "10", "PICK": "true", "RATIO": "0.5"}
     desired = from_options(options(environment=bare))
     assert desired.texts["environment"] == b'LEASE_SEC="10"\nPICK="true"\nRATIO="0.5"\n'
     assert desired.generation == from_options(options(environment=quoted)).generation
 
 
-def test_a_slash_too_many_is_no_other_path() -> None:
-    """Breaks when a slash at the end of horaedb_config_dir or of horaedb_install_dir stops the deployment, or leads to another file."""
+def test_redundant_slashes_in_paths_are_ignored() -> None:
+    """A trailing slash in horaedb_config_dir or horaedb_install_dir must neither stop the deployment nor select another file."""
     links = [{"path": "/srv/etc/horaedb//horaedb.toml", "target": "@current@/horaedb.toml"}]
     desired = from_options(options(root="//opt//tiny/", links=links))
     assert desired.links == (("/srv/etc/horaedb/horaedb.toml", "@current@/horaedb.toml"),)
@@ -116,5 +116,5 @@ def test_environment_is_quoted_as_systemd_reads_it() -> None:
     assert environment_file([("A", 'say "hi" $x \\ # `y`')]) == 'A="say \\"hi\\" $x \\\\ # `y`"\n'
 
 
-def test_checksums_are_taken_in_any_case() -> None:
+def test_checksums_are_case_insensitive() -> None:
     assert sha256_of("SHA256:" + "AB" * 32, "x") == "ab" * 32

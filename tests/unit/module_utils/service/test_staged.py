@@ -12,7 +12,7 @@ RESTART = options(state="restarted", ready=None, binary=None, configs=[], unit=N
 
 
 @pytest.mark.parametrize(("config", "starts"), [("a = 2\n", True), ("crash\n", False)])
-def test_it_is_started_or_rolled_back(tmp_path, config, starts):
+def test_a_staged_generation_is_started_or_rolled_back(tmp_path, config, starts):
     host = FakeHost(tmp_path)
     former = converge(host, options(ready=None))["generation"]
     staged = converge(host, options(config, state="staged", ready=None))["generation"]

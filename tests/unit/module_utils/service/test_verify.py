@@ -1,4 +1,4 @@
-"""A binary that doesn't run on a host: what the kernel or the loader says, and what it means."""
+"""Verification of binaries and units, and the explanations of errors from the kernel and the loader."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ PATH = "/opt/tiny/generations/.new-1/tinyd"
         (Ran(3, "", ""), False, "exit status 3: it printed nothing"),
     ],
 )
-def test_what_it_means(ran: Ran, noexec: bool, words: str) -> None:
+def test_a_binary_that_cannot_run_is_explained(ran: Ran, noexec: bool, words: str) -> None:
     explained = explain(ran, PATH, lambda _path: noexec, "x86_64")
     assert words in explained
     assert noexec or ".new-1" not in explained, "the temporary place is of no use to an operator"
@@ -56,7 +56,7 @@ def proved(path: str, limit: float = 10) -> Ran:
     return TargetHost(None).run_as("no-such-user", "no-such-group", [path, "--version"], limit)
 
 
-def test_a_program_answers(tmp_path: pathlib.Path) -> None:
+def test_run_as_returns_the_exit_status_and_both_streams(tmp_path: pathlib.Path) -> None:
     assert proved(program(tmp_path, '#!/bin/sh\necho "$1"; echo problem >&2; exit 4\n')) == Ran(4, "--version\n", "problem\n")
 
 
@@ -73,12 +73,12 @@ def test_a_program_runs_as_the_service_user_with_python_3_8(monkeypatch: pytest.
     assert ran.out.split() == [str(nobody.pw_uid), str(nogroup.gr_gid), str(nogroup.gr_gid)]
 
 
-def test_a_file_that_is_no_program_is_never_given_to_a_shell(tmp_path: pathlib.Path) -> None:
+def test_a_file_without_an_executable_format_never_runs_in_a_shell(tmp_path: pathlib.Path) -> None:
     assert proved(program(tmp_path, "touch %s/harm\n" % tmp_path)) == Ran(CANNOT_RUN, "", "%s/tinyd: Exec format error" % tmp_path)
     assert not (tmp_path / "harm").exists()
 
 
-def test_a_loader_that_is_missing(tmp_path: pathlib.Path) -> None:
+def test_a_missing_loader_is_reported_as_a_missing_file(tmp_path: pathlib.Path) -> None:
     assert proved(program(tmp_path, "#!/no/such/loader\n")).err.endswith("tinyd: No such file or directory")
 
 
@@ -102,7 +102,7 @@ def test_a_program_that_hangs_is_killed_with_its_children(tmp_path: pathlib.Path
     ],
 )
 def test_versions_are_compared_by_their_numbers(new: str, old: str, older: bool) -> None:
-    """Breaks when 2.10 is taken for less than 2.9, another number of the line for the version, or an unknown version for a lower one."""
+    """2.10 is newer than 2.9, other numbers in the line are ignored, and an unknown version never counts as older."""
     try:
         not_older("tiny", new, old)
     except Refused:
@@ -123,12 +123,12 @@ def test_versions_are_compared_by_their_numbers(new: str, old: str, older: bool)
         ("", ""),
     ],
 )
-def test_a_build_without_a_version_is_told_apart_by_its_digest(said: str, shown: str) -> None:
+def test_a_build_without_a_version_is_identified_by_its_digest(said: str, shown: str) -> None:
     assert version_text(said, "0123456789abcdef") == shown
 
 
 def complained(tmp_path: pathlib.Path, about: str, words: str, status: int = 0) -> None:
-    """systemd-analyze says `words` of this line of a unit that has one line of its operator's."""
+    """Verify a unit with one line from the operator, while systemd-analyze reports `words` for the line `about`."""
     text = service_unit("A daemon", "tiny", "tiny", "@dir@/tinyd", extra={"MemoryMax": "8GB"})
     number = text.splitlines().index(about) + 1
     host = FakeHost(tmp_path)
@@ -139,18 +139,17 @@ def complained(tmp_path: pathlib.Path, about: str, words: str, status: int = 0) 
 @pytest.mark.parametrize(
     "words", ["Invalid memory limit '8GB', ignoring: Invalid argument", "Unknown key 'MemoryMax' in section [Service], ignoring."]
 )
-def test_a_line_of_the_operator_that_systemd_would_ignore_is_refused(tmp_path: pathlib.Path, words: str) -> None:
-    """Breaks when a wrong line in horaedb_service_options does nothing, and the run is green: systemd-analyze ends with 0 then."""
+def test_a_service_option_that_systemd_would_ignore_is_refused(tmp_path: pathlib.Path, words: str) -> None:
+    """systemd-analyze exits with 0 in this case, so a wrong line in horaedb_service_options would silently have no effect."""
     with pytest.raises(Refused, match="would ignore MemoryMax=8GB .*, ignoring.* such as horaedb_service_options"):
         complained(tmp_path, "MemoryMax=8GB", words)
 
 
 @pytest.mark.parametrize("status", [0, 1])
-def test_a_line_of_ours_that_systemd_does_not_know_stops_nothing(tmp_path: pathlib.Path, status: int) -> None:
-    """Breaks when nothing can be deployed on a host whose systemd is older than a line of the sandbox."""
+def test_a_sandbox_setting_that_systemd_does_not_support_is_accepted(tmp_path: pathlib.Path, status: int) -> None:
+    """Otherwise nothing could be deployed on a host whose systemd is older than one of the sandbox settings."""
     complained(tmp_path, "ProtectProc=invisible", "Unknown key 'ProtectProc' in section [Service], ignoring.", status)
 
 
-def test_advice_about_a_line_of_the_operator_is_no_refusal(tmp_path: pathlib.Path) -> None:
-    """Breaks when a line that systemd heeds is refused, because it has something to say of it."""
+def test_a_service_option_that_systemd_only_warns_about_is_accepted(tmp_path: pathlib.Path) -> None:
     complained(tmp_path, "MemoryMax=8GB", "Special user nobody configured, this is not safe!")

@@ -1,4 +1,4 @@
-"""What an operator is told about a daemon that doesn't get ready."""
+"""Waiting for a daemon to become ready, and the message if it doesn't."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
 
 
 class Reborn(FakeHost):
-    """systemd has started the daemon once more by the time that its deaths are counted, and it writes a lot at every start."""
+    """A host on which systemd has already restarted the daemon when its crashes are counted. The daemon logs many lines at every start."""
 
     def _show(self) -> str:
-        shown = dict(line.split("=", 1) for line in super()._show().splitlines())
+        properties = dict(line.split("=", 1) for line in super()._show().splitlines())
         if self.systemd.crashing and self.systemd.restarts >= 3:
             with pathlib.Path(self.at("/tmp/tiny.log")).open("a") as log:
                 log.write("my configuration is long\n" * 30)
-            shown.update(
+            properties.update(
                 ActiveState="active",
                 SubState="running",
                 MainPID=str(self.systemd.pid),
@@ -23,11 +23,11 @@ class Reborn(FakeHost):
                 ExecMainStatus="0",
                 Result="success",
             )
-        return "".join("%s=%s\n" % item for item in shown.items())
+        return "".join("%s=%s\n" % item for item in properties.items())
 
 
-def test_a_crash_is_told_although_the_next_process_is_already_there(tmp_path: pathlib.Path) -> None:
-    """Breaks when the last words are those of the process that has just been started, and the panic is buried under them."""
+def test_a_crash_is_reported_although_the_next_process_already_runs(tmp_path: pathlib.Path) -> None:
+    """The startup messages of the new process must not hide the panic."""
     host = Reborn(tmp_path)
     converge(host, options(ready=None))
     result = converge(host, options("crash\n", state="restarted", ready=None))
@@ -35,8 +35,8 @@ def test_a_crash_is_told_although_the_next_process_is_already_there(tmp_path: pa
     assert "boom" in result["msg"] and "my configuration" not in result["msg"]
 
 
-def test_a_daemon_that_starts_is_asked_often_at_first(tmp_path: pathlib.Path) -> None:
-    """Breaks when each start costs a third of a second more than the daemon needs, on every host and for every daemon."""
+def test_a_starting_daemon_is_polled_often_at_first(tmp_path: pathlib.Path) -> None:
+    """Otherwise each start would take an extra third of a second, on every host and for every daemon."""
 
     class Waiting(FakeHost):
         def sleep(self, seconds: float) -> None:

@@ -18,13 +18,13 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.storage.proxy impo
         (True, {"ALL_PROXY": "socks5://a:1080", "all_proxy": "http://[2001:db8::1]:8080"}, "all_proxy", "http://[2001:db8::1]:8080"),
     ],
 )
-def test_the_variable_that_wins(secure: bool, environment: Mapping[str, str], variable: str, url: str) -> None:
+def test_proxy_variables_are_used_in_order_of_precedence(secure: bool, environment: Mapping[str, str], variable: str, url: str) -> None:
     proxy = proxy_of(secure, "s3.example.com", environment)
     assert proxy is not None and (proxy.variable, proxy.url) == (variable, url)
 
 
 @pytest.mark.parametrize("environment", [{}, {"HTTP_PROXY": "http://proxy"}, {"HTTPS_PROXY": "socks5://proxy:1080"}, {"HTTPS_PROXY": "http://proxy:port"}])
-def test_a_direct_connection(environment: Mapping[str, str]) -> None:
+def test_the_connection_is_direct_without_a_usable_proxy(environment: Mapping[str, str]) -> None:
     assert proxy_of(True, "s3.example.com", environment) is None
 
 
@@ -44,9 +44,9 @@ def test_a_direct_connection(environment: Mapping[str, str]) -> None:
         ("192.0.2.7", "", False),
     ],
 )
-def test_hosts_without_a_proxy(host: str, no_proxy: str, direct: bool) -> None:
+def test_hosts_that_match_no_proxy_bypass_the_proxy(host: str, no_proxy: str, direct: bool) -> None:
     assert (proxy_of(False, host, {"HTTP_PROXY": "proxy", "NO_PROXY": no_proxy}) is None) == direct
 
 
-def test_the_upper_case_list_wins() -> None:
+def test_upper_case_no_proxy_overrides_lower_case() -> None:
     assert proxy_of(False, "a.example.com", {"HTTP_PROXY": "proxy", "NO_PROXY": "b", "no_proxy": "*"})

@@ -1,4 +1,4 @@
-"""Signatures, held against botocore's own signer the example of Amazon's documentation, and openssl."""
+"""Request signatures, compared with botocore's signer, the example in Amazon's documentation, and openssl."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ NAMES = st.text("abcXYZ019-_.~ +/=&%ä:", min_size=1, max_size=20)
     secret=st.text("abc/+=ZX9", min_size=1, max_size=40),
     now=st.integers(0, 4000000000),
 )
-def test_a_signature_is_the_one_that_botocore_makes(
+def test_the_signature_matches_botocore(
     monkeypatch: pytest.MonkeyPatch, method: str, host: str, key: str, query: Any, body: bytes, secret: str, now: int
 ) -> None:
     moment = datetime.datetime.fromtimestamp(now, datetime.timezone.utc)
@@ -40,18 +40,18 @@ def test_a_signature_is_the_one_that_botocore_makes(
     assert ours["x-amz-date"] == request.headers["X-Amz-Date"]
 
 
-def test_the_example_of_amazons_documentation() -> None:
-    """GET Object's neighbour, GET Bucket (List Objects), of `Signature Calculations for the Authorization Header`."""
+def test_the_signature_matches_the_example_in_amazons_documentation() -> None:
+    """The example is GET Bucket (List Objects) in `Signature Calculations for the Authorization Header`."""
     now = datetime.datetime(2013, 5, 24, tzinfo=datetime.timezone.utc).timestamp()
     query = [("max-keys", "2"), ("prefix", "J")]
     host = "examplebucket.s3.amazonaws.com"
     secret = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"
-    made = signing.sigv4("GET", host, "/", query, b"", "us-east-1", "AKIAIOSFODNN7EXAMPLE", secret, now)
-    assert made["authorization"].endswith("Signature=34b48302e7b5fa45bde8084f4b7868a86f0a534bc59db6670ed5711ef69dc6f7")
+    headers = signing.sigv4("GET", host, "/", query, b"", "us-east-1", "AKIAIOSFODNN7EXAMPLE", secret, now)
+    assert headers["authorization"].endswith("Signature=34b48302e7b5fa45bde8084f4b7868a86f0a534bc59db6670ed5711ef69dc6f7")
 
 
 def test_oss_signs_the_date_and_the_resource() -> None:
-    made = signing.oss("GET", "oss-example", "nelson", "44CF9590006BF252F707", "OtxrzxIsfpFjA7SwPzILwy8Bw21TLhquhboDYROV", 1132272399)
-    assert made["date"] == "Fri, 18 Nov 2005 00:06:39 GMT"
+    headers = signing.oss("GET", "oss-example", "nelson", "44CF9590006BF252F707", "OtxrzxIsfpFjA7SwPzILwy8Bw21TLhquhboDYROV", 1132272399)
+    assert headers["date"] == "Fri, 18 Nov 2005 00:06:39 GMT"
     # openssl dgst -sha1 -hmac over "GET\n\n\nFri, 18 Nov 2005 00:06:39 GMT\n/oss-example/nelson", in base64.
-    assert made["authorization"] == "OSS 44CF9590006BF252F707:khgcnmMGQiIciowxXzqA9hmjoF8="
+    assert headers["authorization"] == "OSS 44CF9590006BF252F707:khgcnmMGQiIciowxXzqA9hmjoF8="

@@ -1,4 +1,4 @@
-"""Brokers as a data node finds them: a double that is wrong in one way each, and a real one where a JVM is."""
+"""The WAL checks of a data node, against a fake broker with one fault per test, and against a real broker if a JVM is available."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def judged(tried: TriedWal, rule: str, *words: str, severity: str = "error") -> 
     assert not [word for word in words if word not in sentence], sentence
 
 
-def test_everything_is_right(broker: Broker) -> None:
+def test_a_working_broker_passes_and_only_horaedb_topics_are_listed(broker: Broker) -> None:
     broker.topics = ["wal_data_0", "manifest_meta_12", "wal_data_x", "my_wal_data_0", "orders"]
     tried = attempt(table(broker.name), TIMEOUT)
     assert (told(tried), tried.topics) == ([], ["manifest_meta_12", "wal_data_0"])
@@ -45,11 +45,11 @@ def test_everything_is_right(broker: Broker) -> None:
 
 
 @pytest.mark.skipif(not can_run(), reason="lab/kafka.py found no JVM")
-def test_a_real_broker_says_the_same(tmp_path: pathlib.Path) -> None:
-    """Breaks when the double speaks another protocol than Kafka does."""
+def test_the_checks_work_against_a_real_broker(tmp_path: pathlib.Path) -> None:
+    """Guard against a fake broker whose protocol differs from Kafka's."""
     with kafka(tmp_path) as name:
         tried = attempt(table(name), 10)
-        # The id with which tests/support/brokers.py makes it.
+        # tests/support/brokers.py creates the broker with this cluster ID.
         assert (told(tried), tried.topics, tried.kafka) == ([], [], "AAAAAAAAAAAAAAAAAAAAAA")
         make_topics(name, ["wal_data_0", "orders"])
         tried = attempt(table(name, topic_management={"create_replication_factor": 2}), 10)
@@ -67,36 +67,36 @@ def test_a_real_broker_says_the_same(tmp_path: pathlib.Path) -> None:
         (["PLAINTEXT://kafka.example.com:9092"], ["no host:port"]),
     ],
 )
-def test_brokers_that_are_none(brokers: Sequence[object], words: Sequence[str]) -> None:
+def test_an_empty_or_malformed_broker_list_is_refused(brokers: Sequence[object], words: Sequence[str]) -> None:
     judged(attempt(table(*brokers), TIMEOUT), "wal.brokers", "horaedb_wal.kafka.client.boost_brokers", *words)
 
 
 @pytest.mark.parametrize("broker", ["user:canary@kafka1:9092", "SASL://user:can/ary@canary@kafka1:9092"])
 def test_a_login_is_refused_and_not_shown(broker: str) -> None:
-    """Breaks when the password of a broker gets into the output of a run."""
+    """A broker's password must not appear in the output of a run."""
     tried = attempt(table(broker), TIMEOUT)
     judged(tried, "wal.brokers", "kafka1:9092', which has a login")
     assert "ary" not in tried.findings[0].sentence() + place_of(table(broker)) and "kafka1:9092" in place_of(table(broker))
 
 
 @pytest.mark.parametrize("wal", [{"type": "Kafka"}, {"type": "Kafka", "kafka": []}, {"type": "Kafka", "kafka": {"client": {"boost_brokers": "a:1"}}}])
-def test_a_table_without_a_list_of_brokers(wal: dict[str, Any]) -> None:
+def test_kafka_settings_without_a_broker_list_are_refused(wal: dict[str, Any]) -> None:
     judged(attempt(wal, TIMEOUT), "wal.brokers", "names no broker")
 
 
-def test_a_broker_that_is_down_and_then_another_one_that_is_up(broker: Broker) -> None:
-    """HoraeDB goes through its list: one that answers is enough."""
+def test_a_dead_broker_is_only_a_warning_if_another_answers(broker: Broker) -> None:
+    """HoraeDB tries each broker in its list, so one working broker is enough."""
     with refused() as port:
         words = ("127.0.0.1:%d" % port, "connection refused", "nc -vz 127.0.0.1 %d" % port, "horaedb_wal.kafka.client.boost_brokers")
         judged(attempt(table("127.0.0.1:%d" % port), TIMEOUT), "wal.connect", "exits within 2 s", *words)
         judged(attempt(table("127.0.0.1:%d" % port, broker.name), TIMEOUT), "wal.connect", *words, severity="warning")
 
 
-def test_a_name_that_nobody_knows() -> None:
+def test_an_unresolvable_broker_is_reported() -> None:
     judged(attempt(table("no-such-name.invalid:9092"), TIMEOUT), "wal.name", "no-such-name.invalid:9092", "getent hosts no-such-name.invalid")
 
 
-def test_black_holes_take_their_time_together() -> None:
+def test_brokers_that_never_answer_time_out() -> None:
     with black_hole() as first, black_hole() as second:
         began = time.monotonic()
         tried = attempt(table("127.0.0.1:%d" % first, "127.0.0.1:%d" % second), 0.5)
@@ -119,18 +119,18 @@ def test_black_holes_take_their_time_together() -> None:
         (b"", "closed the connection"),
     ],
 )
-def test_what_is_no_broker(broker: Broker, raw: bytes, why: str) -> None:
+def test_an_invalid_broker_response_is_reported(broker: Broker, raw: bytes, why: str) -> None:
     broker.raw = raw
     judged(attempt(table(broker.name), TIMEOUT), "wal.kafka", broker.name, why, "PLAINTEXT")
 
 
-def test_a_broker_that_is_too_new(broker: Broker) -> None:
+def test_a_broker_that_is_too_new_is_refused(broker: Broker) -> None:
     broker.versions[3] = (4, 13)
     judged(attempt(table(broker.name), TIMEOUT), "wal.kafka", "doesn't support version 1 of the metadata request")
 
 
-def test_every_broker_is_reached_where_it_says_it_is(broker: Broker) -> None:
-    """Breaks when only the brokers of the list are tried: clients are sent on by the addresses that brokers advertise."""
+def test_every_advertised_broker_address_is_tested(broker: Broker) -> None:
+    """Testing the configured brokers isn't enough, because clients then connect to the advertised addresses."""
     broker.brokers = [("no-such-broker.invalid", 9092)]
     words = ("no-such-broker.invalid:9092", "data nodes", "advertised.listeners")
     judged(attempt(table(broker.name), TIMEOUT), "wal.advertised", *words)
@@ -140,27 +140,27 @@ def test_every_broker_is_reached_where_it_says_it_is(broker: Broker) -> None:
 
 
 @pytest.mark.parametrize("wanted", [1, True, "many", None])
-def test_a_replication_that_fits_or_is_none(broker: Broker, wanted: object) -> None:
+def test_a_satisfiable_or_non_numeric_replication_factor_is_not_reported(broker: Broker, wanted: object) -> None:
     assert told(attempt(table(broker.name, topic_management={"create_replication_factor": wanted}), TIMEOUT)) == []
 
 
-def test_a_kafka_tells_which_one_it_is() -> None:
-    """Breaks when Kafka's id of its cluster is read from the wrong place; version 1, which HoraeDB speaks, doesn't have it."""
-    none = struct.pack(">i", 0)
-    answer = none + struct.pack(">h", 6) + b"MkU3OE" + struct.pack(">i", 1) + none
+def test_the_cluster_id_is_read_from_metadata_version_2() -> None:
+    """Version 1, which HoraeDB uses, doesn't contain the cluster ID."""
+    zero = struct.pack(">i", 0)
+    answer = zero + struct.pack(">h", 6) + b"MkU3OE" + struct.pack(">i", 1) + zero
     assert storage_kafka.metadata(answer, 2) == storage_kafka.Metadata((), (), "MkU3OE")
 
 
 @given(st.binary(max_size=60))
-def test_an_answer_of_anything_is_read_or_refused(data: bytes) -> None:
-    """Breaks when bytes from the network end in a traceback or in an endless loop."""
+def test_arbitrary_bytes_are_parsed_or_refused(data: bytes) -> None:
+    """Bytes from the network must not cause a traceback or an endless loop."""
     for read in (storage_kafka.api_versions, storage_kafka.metadata, partial(storage_kafka.metadata, version=2)):
         with contextlib.suppress(NotKafka):
             read(data)
 
 
 class TestOceanBase:
-    def test_reached(self) -> None:
+    def test_a_reachable_config_server_passes(self) -> None:
         with Web(error(404, "")) as web:
             url = "http://127.0.0.1:%d/services?Action=ObRootServiceInfo&User_ID=canary" % web.port
             wal = {"type": "Obkv", "obkv": {"param_url": url, "password": "canary"}}
@@ -168,20 +168,20 @@ class TestOceanBase:
             assert (told(tried), tried.topics, tried.place) == ([], None, "Obkv 127.0.0.1:%d" % web.port)
             assert "canary" not in place_of(wal)
 
-    def test_down(self) -> None:
+    def test_a_config_server_that_is_down_is_reported(self) -> None:
         with refused() as port:
             tried = attempt({"type": "Obkv", "obkv": {"param_url": "http://127.0.0.1:%d/x" % port}}, TIMEOUT)
         judged(tried, "wal.connect", "connection refused", "horaedb_wal.obkv.param_url")
 
-    def test_unknown(self) -> None:
+    def test_an_unresolvable_config_server_is_reported(self) -> None:
         judged(attempt({"type": "Obkv", "obkv": {"param_url": "http://no-such-name.invalid/x"}}, TIMEOUT), "wal.name", "no-such-name.invalid:80")
 
     @pytest.mark.parametrize("url", [None, "", "ocp.example.com", "http://h:port/", "ftp://h"])
-    def test_no_address(self, url: object) -> None:
+    def test_an_invalid_param_url_is_refused(self, url: object) -> None:
         judged(attempt({"type": "Obkv", "obkv": {"param_url": url}}, TIMEOUT), "wal.url", "horaedb_wal.obkv.param_url")
 
     def test_a_login_is_not_shown(self) -> None:
-        """Breaks when the password in the address of OceanBase's config server gets into the output of a run."""
+        """A password in the URL of OceanBase's config server must not appear in the output of a run."""
         wal = {"type": "Obkv", "obkv": {"param_url": "ftp://user:canary@ocp.example.com/x"}}
         judged(attempt(wal, TIMEOUT), "wal.url", "'ftp://ocp.example.com/x'")
         assert "canary" not in place_of(wal)

@@ -1,4 +1,4 @@
-"""Whole, proved, recorded: in this order, and nothing is done that was not earned."""
+"""The final test: readiness, the write-read test and the assignment record, in this order. Each step requires the previous step to pass."""
 
 from __future__ import annotations
 
@@ -34,27 +34,27 @@ def prove(world, timeout=1.0):
     return verify.proved(world.topology, timeout, 0.05)
 
 
-def test_a_whole_cluster_passes_after_three_looks(world):
+def test_a_healthy_cluster_passes_after_three_polls(world):
     passed = pass_gate(world)
     assert passed.seen.leader == "meta1"
     assert passed.notes == ()
     assert [call.host for call in world.calls if call.path == "/debug/shards"].count("db1") == 3
 
 
-def test_a_moment_that_looks_well_is_not_enough(world):
-    looks = []
+def test_a_failed_poll_resets_the_count_of_healthy_polls(world):
+    polls = []
 
     def flap(call):
         if (call.host, call.path) == ("db1", "/debug/shards"):
-            looks.append(call)
-            world.nodes["db1"].shards[0] = "Opening" if len(looks) == 3 else "Ready"
+            polls.append(call)
+            world.nodes["db1"].shards[0] = "Opening" if len(polls) == 3 else "Ready"
 
     world.before_answer = flap
     pass_gate(world)
-    assert len(looks) == 6
+    assert len(polls) == 6
 
 
-def test_a_timeout_tells_everything_that_is_missing(world):
+def test_a_timeout_reports_every_problem(world):
     world.nodes["db1"].shards[3] = "Opening"
     world.members["meta2"].learner = True
     with pytest.raises(
@@ -71,7 +71,7 @@ def test_a_timeout_tells_everything_that_is_missing(world):
         (verify.NODES, lambda w: w.nodes["db3"].stop(), "the data nodes aren't ready"),
     ],
 )
-def test_a_scope_looks_at_nothing_else(world, scope, break_it, head):
+def test_a_scope_checks_only_its_own_hosts(world, scope, break_it, head):
     world.broken["/api/v1/getNodeShards"] = (500, {})
     topology = world.topology
     gate = Gate(topology, scope, request_timeout=5)
@@ -83,7 +83,7 @@ def test_a_scope_looks_at_nothing_else(world, scope, break_it, head):
         verify.passed(gate, 0.1, 3, 0.05)
 
 
-def test_what_never_heals_is_not_waited_for(world, monkeypatch):
+def test_a_forgotten_shard_fails_before_the_timeout(world, monkeypatch):
     monkeypatch.setattr(verify, "HOPELESS_AFTER", 0.2)
     record = Assignment("defaultCluster", "static", dict(world.view), ())
     world.kv[KEY] = (record.to_json(), 3)
@@ -106,8 +106,8 @@ def _loses(world):
         (lambda world: world.nodes["db2"].stop(), ("db2",), False),
     ],
 )
-def test_what_only_a_later_restart_brings_back_is_not_waited_for(world, monkeypatch, trouble, later, passes):
-    """Breaks when data nodes that have lost shards for good hold up each other's restart, or when one goes down while another opens its shards, or is dead."""
+def test_lost_shards_of_a_node_that_restarts_later_do_not_block(world, monkeypatch, trouble, later, passes):
+    """Data nodes that have lost shards permanently must not block each other's restart. A node that is opening shards or is down must still block it."""
     monkeypatch.setattr(verify, "OPENS", 0.5)
     topology = replace(world.topology, nodes=tuple(replace(node, lock_ttl=0) for node in world.topology.nodes))
     trouble(world)
@@ -119,7 +119,7 @@ def test_what_only_a_later_restart_brings_back_is_not_waited_for(world, monkeypa
             verify.passed(gate, 1.5, 3, 0.05)
 
 
-def test_a_dry_run_takes_silent_hosts_for_hosts_to_be(world):
+def test_a_dry_run_treats_unreachable_hosts_as_not_yet_deployed(world):
     topology = world.topology
     world.nodes["db3"].stop()
     dry = Gate(topology, request_timeout=5, dry=True)
@@ -143,23 +143,23 @@ def verbs(world):
     return [call.verb for call in world.calls if call.path == "/sql"]
 
 
-def test_the_proof_writes_flushes_everywhere_and_reads_everywhere(world):
+def test_the_write_read_test_flushes_and_reads_on_every_node(world):
     prove(world)
-    did = [(call.host, call.verb) for call in world.calls]
-    assert did[:3] == [("db1", "INSERT"), ("db1", "CREATE"), ("db1", "INSERT")]
-    assert sorted(did[3:6]) == [(host, "/debug/flush_memtable") for host in ("db1", "db2", "db3")]
-    assert sorted(did[6:]) == [(host, "SELECT") for host in ("db1", "db2", "db3")]
+    requests = [(call.host, call.verb) for call in world.calls]
+    assert requests[:3] == [("db1", "INSERT"), ("db1", "CREATE"), ("db1", "INSERT")]
+    assert sorted(requests[3:6]) == [(host, "/debug/flush_memtable") for host in ("db1", "db2", "db3")]
+    assert sorted(requests[6:]) == [(host, "SELECT") for host in ("db1", "db2", "db3")]
 
 
 def test_a_table_that_exists_is_neither_created_nor_dropped(world):
-    """Breaks when a later run asks for CREATE: real HoraeDB refuses it for a table that exists, and each CREATE counts up a shard's version."""
+    """Real HoraeDB refuses CREATE for an existing table, and each CREATE increments the version of a shard."""
     prove(world)
     world.calls.clear()
     assert prove(world).notes == ()
     assert verbs(world) == ["INSERT", "SELECT", "SELECT", "SELECT"]
 
 
-def test_a_create_that_was_done_and_not_answered_is_seen_by_the_next_insert(world, monkeypatch):
+def test_a_create_that_succeeded_without_a_response_is_not_repeated(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "SQL_TIMEOUT", 0.2)
 
     def create_and_say_nothing(call):
@@ -172,8 +172,8 @@ def test_a_create_that_was_done_and_not_answered_is_seen_by_the_next_insert(worl
     assert verbs(world).count("CREATE") == 1
 
 
-def test_a_table_that_only_horaemeta_has_is_forgotten_there_and_created_again(world, monkeypatch):
-    """Breaks when it stays: at its node's next restart the missing table would keep the whole shard from opening."""
+def test_a_table_known_only_to_horaemeta_is_deleted_and_recreated(world, monkeypatch):
+    """Otherwise the missing table would prevent the whole shard from opening at the next restart of its node."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
     world.listed_only.add(write_read_test.TABLES[0])
     world.members["meta1"].api.stop()
@@ -186,7 +186,7 @@ def test_a_table_that_only_horaemeta_has_is_forgotten_there_and_created_again(wo
     assert world.listed_only == set()
 
 
-def test_metadata_that_cannot_be_deleted_are_told(world, monkeypatch):
+def test_a_failure_to_delete_table_metadata_is_reported(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
     world.listed_only.add(write_read_test.TABLES[0])
     world.broken["/api/v1/table"] = (500, {"status": "error", "error": "(#500)table error", "msg": "(#404)shard not found\nserver.go:3311"})
@@ -198,8 +198,8 @@ def test_metadata_that_cannot_be_deleted_are_told(world, monkeypatch):
 MISMATCH = "Internal err:Rpc error, code:500, message:" + "plan " * 100 + "Shard version mismatch, shard_info:ShardInfo { id: 3 }, expect_version:7"
 
 
-def test_a_table_that_cannot_be_created_is_left_for_another_one(world, monkeypatch):
-    """A node has it and HoraeMeta hasn't mapped it: every CREATE on that shard is refused until the node is restarted."""
+def test_the_second_table_is_used_if_the_first_cannot_be_created(world, monkeypatch):
+    """A node has the table, but HoraeMeta hasn't mapped it. Every CREATE on that shard is refused until the node is restarted."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
     world.refused_creates[write_read_test.TABLES[0]] = MISMATCH
     notes = prove(world, timeout=5).notes
@@ -212,8 +212,8 @@ def test_a_table_that_cannot_be_created_is_left_for_another_one(world, monkeypat
 
 
 @pytest.mark.parametrize("half_made", ["listed", "refused"])
-def test_a_cluster_that_has_lost_a_shard_is_not_judged_by_its_tables(world, monkeypatch, half_made):
-    """Breaks when a lost shard's table is replaced by one on another shard: the cluster would be green without that shard."""
+def test_no_table_is_replaced_while_a_shard_is_lost(world, monkeypatch, half_made):
+    """With a replacement table on another shard, the cluster would pass without the lost shard."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
     if half_made == "listed":
         world.listed_only.add(write_read_test.TABLES[0])
@@ -226,8 +226,8 @@ def test_a_cluster_that_has_lost_a_shard_is_not_judged_by_its_tables(world, monk
     assert not [call for call in world.calls if call.path == "/api/v1/table"]
 
 
-def test_a_table_that_another_node_finds_is_not_half_made(world, monkeypatch):
-    """Breaks when a first node that doesn't find its way is taken for a missing table."""
+def test_a_table_that_another_node_finds_is_not_deleted(world, monkeypatch):
+    """A routing failure on the first node must not be mistaken for a missing table."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
     world.tables[write_read_test.TABLES[0]] = "of an older proof"
     exists = (400, {"code": 400, "message": "table already exists"})
@@ -250,7 +250,7 @@ def test_a_cluster_that_refuses_every_table_fails_with_the_cause(world, monkeypa
         prove(world, timeout=1)
 
 
-def test_a_table_whose_shard_is_opening_is_never_half_made(world, monkeypatch):
+def test_a_table_whose_shard_is_opening_is_never_recreated(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.0)
     world.nodes["db1"].sql = [RECOVERING, TABLE_RECOVERING] * 50
     with pytest.raises(Failed, match="status:Recovering"):
@@ -258,7 +258,7 @@ def test_a_table_whose_shard_is_opening_is_never_half_made(world, monkeypatch):
     assert set(verbs(world)) == {"INSERT"}
 
 
-def test_every_proof_overwrites_the_same_row_with_something_new(world):
+def test_every_write_read_test_writes_a_new_value_to_the_same_row(world):
     prove(world)
     prove(world)
     statements = [call.body[1]["query"] for call in world.calls if call.verb == "INSERT"]
@@ -267,8 +267,8 @@ def test_every_proof_overwrites_the_same_row_with_something_new(world):
     assert rows[0][1] != rows[1][1]
 
 
-def test_two_proofs_at_once_both_pass(world):
-    """Breaks when the row of another run is taken for a lost write."""
+def test_a_row_overwritten_by_a_concurrent_run_is_written_again(world):
+    """The row of another run must not be mistaken for a lost write."""
 
     def overwrite(call):
         if (call.host, call.verb) == ("db2", "SELECT") and verbs(world).count("INSERT") < 4:
@@ -279,7 +279,7 @@ def test_two_proofs_at_once_both_pass(world):
     assert verbs(world).count("INSERT") == 4
 
 
-def test_a_row_that_stays_an_older_one_is_a_lost_write(world):
+def test_a_row_that_stays_outdated_is_a_lost_write(world):
     world.nodes["db3"].sql = [(200, {"rows": [{"nonce": "of an older proof"}]})] * 50
     with pytest.raises(Failed, match=r"SELECT through data node db3 .*of an older proof"):
         prove(world, timeout=30)
@@ -287,21 +287,21 @@ def test_a_row_that_stays_an_older_one_is_a_lost_write(world):
 
 
 @pytest.mark.parametrize("hiccups", [[NO_ROUTE], [RECOVERING, NO_ROUTE], [(503, b"")]])
-def test_a_hiccup_of_the_routing_is_tried_again(world, hiccups):
+def test_a_transient_routing_error_is_retried(world, hiccups):
     world.tables[write_read_test.TABLES[0]] = None
     world.nodes["db1"].sql = list(hiccups)
     assert prove(world).notes == ()
     assert world.tables[write_read_test.TABLES[0]]
 
 
-def test_a_select_hiccup_through_one_node_does_not_write_again(world):
+def test_a_retried_select_does_not_repeat_the_insert(world):
     world.tables[write_read_test.TABLES[0]] = None
     world.nodes["db3"].sql = [NO_ROUTE, NO_ROUTE]
     prove(world)
     assert [call.verb for call in world.calls].count("INSERT") == 1
 
 
-def test_a_hiccup_that_lasts_is_told(world):
+def test_a_persistent_routing_error_is_reported(world):
     world.nodes["db2"].sql = [NO_ROUTE] * 100
     with pytest.raises(
         Failed,
@@ -310,8 +310,8 @@ def test_a_hiccup_that_lasts_is_told(world):
         prove(world, timeout=0.2)
 
 
-def test_a_flush_that_fails_is_final(world):
-    """A missing bucket: everything was acknowledged, and HTTP says 200."""
+def test_a_failed_flush_fails_the_write_read_test(world):
+    """If the bucket is missing, all writes are acknowledged and the flush returns HTTP 200."""
     world.nodes["db2"].flush = {"success": [], "failed": ["horaedb_cluster_smoke"]}
     with pytest.raises(Failed, match=r"data node db2 .* couldn't flush horaedb_cluster_smoke"):
         prove(world, timeout=30)
@@ -326,13 +326,13 @@ def test_a_flush_that_fails_is_final(world):
         ("db1", [(200, b"<html>")], "isn't JSON"),
     ],
 )
-def test_a_wrong_answer_is_final(world, node, answers, why):
+def test_a_wrong_sql_response_is_not_retried(world, node, answers, why):
     world.nodes[node].sql = answers
     with pytest.raises(Failed, match=why):
         prove(world, timeout=30)
 
 
-def test_a_node_that_does_not_answer_the_proof_is_named(world, monkeypatch):
+def test_a_node_that_does_not_answer_the_insert_is_named(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "SQL_TIMEOUT", 0.2)
     world.nodes["db1"].http.hang = True
     with pytest.raises(Failed, match=r"INSERT through data node db1 .* got no answer: .*nothing within 0.2 s"):
@@ -340,17 +340,17 @@ def test_a_node_that_does_not_answer_the_proof_is_named(world, monkeypatch):
 
 
 def record(world):
-    seen = pass_gate(world).seen
-    wanted = verify.assignment_of(world.topology, seen)
-    verify.write_record(world.topology, seen, wanted, 1.0)
-    return seen, wanted
+    observation = pass_gate(world).seen
+    new_record = verify.assignment_of(world.topology, observation)
+    verify.write_record(world.topology, observation, new_record, 1.0)
+    return observation, new_record
 
 
-def test_the_record_is_what_the_gate_saw(world):
-    _seen, wanted = record(world)
-    assert Assignment.from_json(world.kv[KEY][0]) == wanted
-    assert wanted.shards == dict(world.view)
-    assert observe(world.topology).cluster.record == wanted
+def test_the_record_contains_the_observed_shard_map(world):
+    _observation, new_record = record(world)
+    assert Assignment.from_json(world.kv[KEY][0]) == new_record
+    assert new_record.shards == dict(world.view)
+    assert observe(world.topology).cluster.record == new_record
 
 
 def test_a_record_that_is_out_of_date_is_replaced(make_world):
@@ -358,17 +358,17 @@ def test_a_record_that_is_out_of_date_is_replaced(make_world):
     record(world)
     world.nodes["db2"].shards[0] = world.nodes["db1"].shards.pop(0)
     world.view[0] = (0, world.nodes["db2"].name)
-    _seen, wanted = record(world)
-    assert wanted.shards[0] == world.nodes["db2"].name
-    assert Assignment.from_json(world.kv[KEY][0]) == wanted
+    _observation, new_record = record(world)
+    assert new_record.shards[0] == world.nodes["db2"].name
+    assert Assignment.from_json(world.kv[KEY][0]) == new_record
 
 
-def test_a_record_that_somebody_else_changed_meanwhile_is_left_alone(world):
-    seen, wanted = record(world)
-    theirs = world.kv[KEY] = (wanted.to_json().replace("static", "dynamic"), world.kv[KEY][1] + 1)
+def test_a_record_that_another_process_changed_is_not_overwritten(world):
+    observation, new_record = record(world)
+    other_entry = world.kv[KEY] = (new_record.to_json().replace("static", "dynamic"), world.kv[KEY][1] + 1)
     with pytest.raises(Failed, match="another process has changed"):
-        verify.write_record(world.topology, seen, wanted, 1.0)
-    assert world.kv[KEY] == theirs
+        verify.write_record(world.topology, observation, new_record, 1.0)
+    assert world.kv[KEY] == other_entry
 
 
 def test_an_assignment_survives_json():
@@ -377,8 +377,8 @@ def test_an_assignment_survives_json():
     assert Assignment.from_json(record_.to_json(indent=1)) == record_
 
 
-def test_a_record_that_was_written_without_an_answer_is_written(world):
-    """Breaks when a member that dies between writing and answering makes its own record somebody else's."""
-    seen, wanted = record(world)
-    world.kv[KEY] = (wanted.to_json(), world.kv[KEY][1] + 1)
-    verify.write_record(world.topology, seen, wanted, 1.0)
+def test_a_record_write_whose_response_was_lost_counts_as_successful(world):
+    """A member can die between writing and responding. The run must not mistake its own record for the record of another process."""
+    observation, new_record = record(world)
+    world.kv[KEY] = (new_record.to_json(), world.kv[KEY][1] + 1)
+    verify.write_record(world.topology, observation, new_record, 1.0)
