@@ -1,4 +1,4 @@
-"""The modules config_check and config_adopt and the playbook adopt.yml, run by ansible itself on this machine."""
+"""The modules config_check and config_adopt and the playbook adopt.yml, run through Ansible on this machine."""
 
 from __future__ import annotations
 
@@ -43,21 +43,21 @@ def check(folder: pathlib.Path, arguments: str) -> subprocess.CompletedProcess[s
 
 def test_a_file_with_mistakes_is_refused_and_shows_no_secret(tmp_path: pathlib.Path) -> None:
     (tmp_path / "db.toml").write_text(DB)
-    done = check(tmp_path, "daemon=horaedb path=%s/db.toml" % tmp_path)
-    assert done.returncode != 0
-    assert "[settings.unknown] %s/db.toml:7: server.deploy_mode " % tmp_path in done.stdout
-    assert "canary" not in done.stdout + done.stderr
-    assert "Traceback" not in done.stdout + done.stderr
+    run = check(tmp_path, "daemon=horaedb path=%s/db.toml" % tmp_path)
+    assert run.returncode != 0
+    assert "[settings.unknown] %s/db.toml:7: server.deploy_mode " % tmp_path in run.stdout
+    assert "canary" not in run.stdout + run.stderr
+    assert "Traceback" not in run.stdout + run.stderr
     assert (tmp_path / "db.toml").read_text() == DB
 
 
-def test_a_file_without_mistakes_passes_and_errors_can_be_let_through(tmp_path: pathlib.Path) -> None:
+def test_a_valid_file_passes_and_refuse_false_only_reports_errors(tmp_path: pathlib.Path) -> None:
     (tmp_path / "db.toml").write_text(DB.replace('deploy_mode = "Cluster"\n', ""))
     (tmp_path / "meta.toml").write_text(META)
     assert check(tmp_path, "daemon=horaedb path=%s/db.toml" % tmp_path).returncode == 0
-    done = check(tmp_path, "daemon=horaemeta refuse=false path=%s/meta.toml" % tmp_path)
-    assert done.returncode == 0, done.stdout
-    assert "default-http-port" in done.stdout
+    run = check(tmp_path, "daemon=horaemeta refuse=false path=%s/meta.toml" % tmp_path)
+    assert run.returncode == 0, run.stdout
+    assert "default-http-port" in run.stdout
 
 
 @pytest.mark.parametrize(
@@ -69,20 +69,20 @@ def test_a_file_without_mistakes_passes_and_errors_can_be_let_through(tmp_path: 
         ("daemon=horaedb", "one of the following is required: path, content"),
     ],
 )
-def test_what_can_not_be_judged_is_a_sentence(tmp_path: pathlib.Path, arguments: str, sentence: str) -> None:
-    done = check(tmp_path, arguments)
-    assert done.returncode != 0
-    assert sentence in done.stdout + done.stderr, done.stdout + done.stderr
-    # Ansible 2.19 and later show where a task failed, and call it so.
-    assert "Traceback (most recent call last)" not in done.stdout + done.stderr
+def test_unreadable_input_or_invalid_options_get_a_clear_error(tmp_path: pathlib.Path, arguments: str, sentence: str) -> None:
+    run = check(tmp_path, arguments)
+    assert run.returncode != 0
+    assert sentence in run.stdout + run.stderr, run.stdout + run.stderr
+    # Match the full phrase: Ansible 2.19 and later also use the word "Traceback" to show where a task failed.
+    assert "Traceback (most recent call last)" not in run.stdout + run.stderr
 
 
 def test_adopt_prints_the_variables_and_changes_nothing(tmp_path: pathlib.Path) -> None:
     (tmp_path / "db.toml").write_text(DB)
     (tmp_path / "meta.toml").write_text(META)
     paths = "horaedb_adopt_config=%s/db.toml horaemeta_adopt_config=%s/meta.toml" % (tmp_path, tmp_path)
-    done = ansible(tmp_path, "playbook", str(ROOT / "playbooks" / "adopt.yml"), "-e", paths)
-    assert done.returncode == 0, done.stdout + done.stderr
+    run = ansible(tmp_path, "playbook", str(ROOT / "playbooks" / "adopt.yml"), "-e", paths)
+    assert run.returncode == 0, run.stdout + run.stderr
     for words in (
         "horaemeta_default_cluster_node_count: 1",
         "horaedb_meta_endpoint: http://192.0.2.99:2379",
@@ -90,16 +90,16 @@ def test_adopt_prints_the_variables_and_changes_nothing(tmp_path: pathlib.Path) 
         "[settings.unknown] %s/db.toml:7: server.deploy_mode" % tmp_path,
         "[settings.unknown] %s/meta.toml:4: default-http-port" % tmp_path,
     ):
-        assert words in done.stdout, done.stdout
-    assert "canary" not in done.stdout
-    assert done.stdout.count("changed=0") == 2
+        assert words in run.stdout, run.stdout
+    assert "canary" not in run.stdout
+    assert run.stdout.count("changed=0") == 2
     assert (
         "canary-secret"
         in ansible(tmp_path, "playbook", str(ROOT / "playbooks" / "adopt.yml"), "-e", paths + " horaedb_cluster_adopt_secrets=true").stdout
     )
 
 
-def test_adopt_says_what_it_could_not_find(tmp_path: pathlib.Path) -> None:
-    done = ansible(tmp_path, "adhoc", "d1", "-m", "horaedb.cluster.config_adopt", "-a", "daemon=horaedb config=/nowhere/x.toml")
-    assert done.returncode != 0
-    assert all(word in done.stdout for word in ("/nowhere/x.toml", "horaedb_adopt_config=", "horaedb_adopt_unit="))
+def test_adopt_names_the_missing_file_and_the_variables_to_set(tmp_path: pathlib.Path) -> None:
+    run = ansible(tmp_path, "adhoc", "d1", "-m", "horaedb.cluster.config_adopt", "-a", "daemon=horaedb config=/nowhere/x.toml")
+    assert run.returncode != 0
+    assert all(word in run.stdout for word in ("/nowhere/x.toml", "horaedb_adopt_config=", "horaedb_adopt_unit="))

@@ -1,4 +1,4 @@
-"""The two shells around the transaction, action plugin and module: what they send, how often, and what they never show."""
+"""The daemon action plugin and module, which wrap the transaction: transfers, number of executions and secrets in results."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Task:
 
 
 class Action(ActionModule):
-    """With a host that answers from a list."""
+    """The action plugin with a fake host that returns the module results in `answers`."""
 
     def __init__(self, args: Dict[str, Any], answers: List[Dict[str, Any]], packages: Any = None) -> None:
         self._task = Task(args)
@@ -86,7 +86,7 @@ class Action(ActionModule):
 
 
 class Installer:
-    """Stands for Ansible's loader and for ansible.builtin.package: the first `failures` attempts fail. `provides`: package -> its path."""
+    """A fake of Ansible's loader and ansible.builtin.package. The first `failures` attempts fail. `provides`: package -> its path."""
 
     changed = True
 
@@ -119,7 +119,7 @@ def program(tmp_path: pathlib.Path) -> pathlib.Path:
     return path
 
 
-def test_a_run_with_nothing_to_do_is_one_execution(program: pathlib.Path) -> None:
+def test_a_run_without_changes_executes_the_module_once(program: pathlib.Path) -> None:
     action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [DONE])
     assert action.run(task_vars={}) == {"changed": False, "steps": []}
     assert len(action.executed) == 1 and action.sent == []
@@ -127,7 +127,7 @@ def test_a_run_with_nothing_to_do_is_one_execution(program: pathlib.Path) -> Non
     assert action.executed[0]["binary"] == {"name": "tinyd", "src": str(program), "checksum": "sha256:" + sha256, "size": 7}
 
 
-def test_a_binary_is_sent_only_when_the_host_asks_for_it(program: pathlib.Path) -> None:
+def test_a_binary_is_sent_only_when_the_host_needs_it(program: pathlib.Path) -> None:
     action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, dict(DONE, changed=True)])
     assert action.run(task_vars={})["changed"] is True
     assert action.sent == ["%s -> /tmp/ansible/binary" % program]
@@ -135,8 +135,10 @@ def test_a_binary_is_sent_only_when_the_host_asks_for_it(program: pathlib.Path) 
 
 
 @pytest.mark.parametrize(("checked", "room", "sent"), [(False, 22, True), (False, 21, False), (True, 22, False)])
-def test_a_new_host_gets_the_program_before_it_asks(monkeypatch: pytest.MonkeyPatch, program: pathlib.Path, checked: bool, room: int, sent: bool) -> None:
-    """Breaks when a first deployment runs the module twice on each host, or when a disk is filled, or a check sends anything."""
+def test_a_new_host_with_enough_space_gets_the_program_in_advance(
+    monkeypatch: pytest.MonkeyPatch, program: pathlib.Path, checked: bool, room: int, sent: bool
+) -> None:
+    """This saves a second module execution per host in a first deployment. It must not fill the disk or happen in check mode."""
     options = {"name": "tiny", "root": "/opt/tiny", "user": "t", "group": "t", "unit": "Environment=HORAE_GENERATION=@generation@\n"}
     action = Action({**options, "binary": {"name": "tinyd", "src": str(program)}}, [DONE])
     monkeypatch.setattr(action._task, "check_mode", checked)
@@ -151,7 +153,7 @@ PINNED = "registry.example.com/tiny@sha256:" + "a" * 64
 
 
 class Clear:
-    """Stands for a templar where nothing is templated."""
+    """A fake templar that returns values unchanged."""
 
     def template(self, value: Any) -> Any:
         return value
@@ -169,7 +171,7 @@ def test_an_image_is_named_by_its_digest_and_its_engine_is_a_package() -> None:
     assert {"name": "podman", "provides": "/usr/bin/podman"} in sent["packages"]
 
 
-def test_an_archive_is_sent_only_when_the_host_asks_for_its_image(tmp_path: pathlib.Path) -> None:
+def test_an_image_archive_is_sent_only_when_the_host_needs_it(tmp_path: pathlib.Path) -> None:
     path, (identity,) = docker_archive(tmp_path, "v1")
     option = image(src="docker-archive:%s" % path)
     action = Action({"image": option}, [DONE])
@@ -182,7 +184,7 @@ def test_an_archive_is_sent_only_when_the_host_asks_for_its_image(tmp_path: path
 
 
 @pytest.mark.parametrize("archived", [False, True])
-def test_a_login_is_handed_over_only_where_something_is_pulled(tmp_path: pathlib.Path, archived: bool) -> None:
+def test_the_registry_login_is_passed_only_for_registry_images(tmp_path: pathlib.Path, archived: bool) -> None:
     option = image(src="docker-archive:%s" % docker_archive(tmp_path, "v1")[0]) if archived else image()
     action = Action({"image": option}, [DONE])
     action._templar = Clear()
@@ -192,13 +194,13 @@ def test_a_login_is_handed_over_only_where_something_is_pulled(tmp_path: pathlib
     assert sent.get("tls_verify") is (None if archived else False)
 
 
-def test_a_wrong_image_reaches_no_host_and_is_said_with_what_sets_it() -> None:
+def test_an_invalid_image_fails_on_the_controller_and_names_its_variable() -> None:
     action = Action({"image": image(src="docker://registry.example.com/tiny:latest")}, [])
     result = action.run(task_vars={})
     assert result["failed"] and "has no digest" in result["msg"] and result["msg"].endswith("Set tiny_binary.")
 
 
-def test_options_never_reach_the_journal_nor_the_result(program: pathlib.Path) -> None:
+def test_module_options_appear_in_neither_syslog_nor_the_result(program: pathlib.Path) -> None:
     action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [dict(DONE, failed=True, msg="no")])
     result = action.run(task_vars={"a": 1})
     assert "canary" not in json.dumps(result) and "invocation" not in result
@@ -206,7 +208,7 @@ def test_options_never_reach_the_journal_nor_the_result(program: pathlib.Path) -
 
 
 @pytest.mark.parametrize("failures", [0, 1])
-def test_packages_are_installed_with_new_lists_only_when_the_old_ones_do_not_do(failures: int) -> None:
+def test_the_package_cache_is_updated_only_after_a_failed_installation(failures: int) -> None:
     installer = Installer(failures)
     args = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
     action = Action(args, [{"needs": ["packages"], "packages": ["x"]}, DONE], installer)
@@ -217,8 +219,8 @@ def test_packages_are_installed_with_new_lists_only_when_the_old_ones_do_not_do(
 
 
 @pytest.mark.parametrize(("provider", "installed"), [("docker", ["docker"]), ("docker_cli", ["docker", "docker_cli"])])
-def test_a_package_is_not_installed_for_a_path_that_another_one_has_provided(provider: str, installed: List[str]) -> None:
-    """Breaks when Debian 13 gets no client of docker, or Debian 12 is asked for a package that it doesn't have."""
+def test_a_package_is_skipped_if_another_package_provided_its_path(provider: str, installed: List[str]) -> None:
+    """Debian 13 needs a separate package for the docker client, and Debian 12 doesn't have that package."""
     packages = [{"name": name, "provides": "/usr/bin/docker"} for name in ("docker", "docker_cli")]
     installer = Installer(0, **{provider: "/usr/bin/docker"})
     Action({"executable": "/usr/sbin/x", "packages": packages}, [{"needs": ["packages"], "packages": ["docker"]}, DONE], installer).run(task_vars={})
@@ -226,7 +228,7 @@ def test_a_package_is_not_installed_for_a_path_that_another_one_has_provided(pro
 
 
 @pytest.mark.parametrize("new", [True, False])
-def test_the_unused_service_of_a_package_is_disabled_unless_the_package_was_there(new: bool) -> None:
+def test_an_unused_service_is_disabled_only_if_its_package_is_new(new: bool) -> None:
     args = {"executable": "/opt/x", "packages": [{"name": "x", "provides": "/opt/x", "unused_service": "x.service"}]}
     installer = Installer(0)
     installer.changed = new
@@ -235,7 +237,7 @@ def test_the_unused_service_of_a_package_is_disabled_unless_the_package_was_ther
     assert ("systemctl disable --now x.service" in action.commands) is new
 
 
-def test_packages_that_cannot_be_installed_or_provide_something_else() -> None:
+def test_a_failed_installation_or_a_still_missing_path_is_an_error() -> None:
     args = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
     needs = {"needs": ["packages"], "packages": ["x"]}
     result = Action(args, [needs, needs], Installer(2)).run(task_vars={})
@@ -244,7 +246,7 @@ def test_packages_that_cannot_be_installed_or_provide_something_else() -> None:
     assert result["failed"] and "x (for /usr/sbin/x)" in result["msg"]
 
 
-def test_a_missing_file_reaches_no_host(tmp_path: pathlib.Path) -> None:
+def test_a_missing_binary_fails_before_the_module_runs(tmp_path: pathlib.Path) -> None:
     action = Action({"binary": {"name": "tinyd", "src": str(tmp_path / "missing")}}, [])
     result = action.run(task_vars={})
     assert result["failed"] and "No such file" in result["msg"] and action.executed == []
@@ -261,15 +263,15 @@ def test_a_missing_file_reaches_no_host(tmp_path: pathlib.Path) -> None:
         ({"src": "docker://example.com/tinyd"}, "tag nor a digest"),
     ],
 )
-def test_a_wrong_binary_is_said_with_what_sets_it(binary: Dict[str, Any], says: str, program: pathlib.Path) -> None:
-    named = {key: value.format(program=program) if isinstance(value, str) else value for key, value in binary.items()}
-    action = Action({"binary": {"name": "tinyd", "hint": "It is set by tiny_binary.", **named}}, [])
+def test_an_invalid_binary_option_fails_and_names_its_variable(binary: Dict[str, Any], says: str, program: pathlib.Path) -> None:
+    binary_option = {key: value.format(program=program) if isinstance(value, str) else value for key, value in binary.items()}
+    action = Action({"binary": {"name": "tinyd", "hint": "It is set by tiny_binary.", **binary_option}}, [])
     result = action.run(task_vars={})
     assert result["failed"] and says in result["msg"] and "tiny_binary" in result["msg"] and action.executed == []
 
 
-def test_an_address_may_stand_where_a_path_does(program: pathlib.Path) -> None:
-    """One variable of a role names either."""
+def test_the_binary_source_may_be_a_url(program: pathlib.Path) -> None:
+    """The same role variable takes a path or a URL."""
     sha256 = "sha256:" + hashlib.sha256(b"program").hexdigest()
     args = {"binary": {"name": "tinyd", "src": program.as_uri(), "checksum": sha256}}
     action = Action(args, [{"needs": ["binary"], "packages": []}, DONE])
@@ -278,7 +280,7 @@ def test_an_address_may_stand_where_a_path_does(program: pathlib.Path) -> None:
 
 
 @pytest.mark.parametrize("state", ["stopped", "absent"])
-def test_the_binary_is_not_looked_for_when_it_is_not_wanted(state: str) -> None:
+def test_the_binary_is_not_needed_to_stop_or_remove_a_daemon(state: str) -> None:
     action = Action({"state": state, "binary": {"name": "tinyd", "src": "/no/such/file"}}, [DONE])
     assert not action.run(task_vars={}).get("failed")
 
@@ -299,7 +301,7 @@ OPTIONS = {
 @pytest.mark.parametrize(
     "outcome", [{"changed": False}, {"failed": True, "msg": "x"}, Refused("refused"), OSError(28, "No space left", "/opt")]
 )
-def test_the_module_answers_without_its_options(
+def test_the_module_result_never_contains_the_options(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: pathlib.Path, outcome: Any, root: bool
 ) -> None:
     from ansible.module_utils.testing import patch_module_args
@@ -314,20 +316,20 @@ def test_the_module_answers_without_its_options(
     monkeypatch.setattr(os, "geteuid", lambda: 0 if root else 1000)
     with patch_module_args(dict(OPTIONS, root=str(tmp_path / "tiny"), _ansible_no_log=True)), pytest.raises(SystemExit):
         daemon.main()
-    shown = capsys.readouterr().out
-    assert "canary" not in shown
-    answer = json.loads(shown)
+    stdout = capsys.readouterr().out
+    assert "canary" not in stdout
+    result = json.loads(stdout)
     if not root:
-        assert "set become to true" in answer["msg"]
+        assert "set become to true" in result["msg"]
     elif isinstance(outcome, OSError):
-        assert answer["msg"].startswith("/opt: No space left") and "previous version" in answer["msg"]
+        assert result["msg"].startswith("/opt: No space left") and "previous version" in result["msg"]
     elif isinstance(outcome, Refused):
-        assert answer["msg"] == "refused"
+        assert result["msg"] == "refused"
     else:
-        assert answer == dict(outcome, invocation={})
+        assert result == dict(outcome, invocation={})
 
 
-# The parent stands for ansible-playbook, and the child for its worker, which has its output.
+# The parent simulates ansible-playbook. The child simulates its worker and shares its stdout.
 RUN = """
 import os, sys, time
 sys.path[:0] = %r
@@ -339,8 +341,8 @@ time.sleep(60)
 """
 
 
-def test_a_worker_ends_with_its_run() -> None:
-    """Breaks when a run whose terminal was closed goes on to stop a daemon, beside the next run."""
+def test_a_worker_exits_when_its_run_is_killed() -> None:
+    """Otherwise a run whose terminal was closed could still stop a daemon while the next run is active."""
     with subprocess.Popen([sys.executable, "-c", RUN % sys.path], stdout=subprocess.PIPE) as process:
         assert process.stdout and process.stdout.readline() == b"ready\n"
         process.kill()

@@ -1,4 +1,4 @@
-"""The operation lock from the controller's side: whose it is, and the playbooks' preflight with it, on a living cluster."""
+"""The operation lock on the controller: ownership, takeover, and its use by preflight on a running cluster."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.unit.action.test_checks import Play, needs_root
 from tests.unit.helpers.cluster_world import World, ok
 from tests.unit.helpers.etcd_server import etcd
 
-# 127.0.0.1, written so that no rule for loopback addresses takes it for one.
+# 127.0.0.1, in a notation that the rules for loopback addresses don't recognize.
 HERE = "0x7f000001"
 
 
@@ -29,8 +29,7 @@ def this(monkeypatch: pytest.MonkeyPatch) -> Operation:
     return this_run()
 
 
-def test_the_module_is_asked_again_only_for_a_dead_holder(this: Operation) -> None:
-    """Breaks when a refusal by somebody alive is overridden, or a dead holder's lock isn't."""
+def test_the_lock_is_taken_over_only_from_a_dead_holder(this: Operation) -> None:
     for holder, calls, failed in ((replace(this, started="1"), 2, False), (this, 1, True)):
         asked: list[Any] = []
 
@@ -50,8 +49,8 @@ def test_the_module_is_asked_again_only_for_a_dead_holder(this: Operation) -> No
     [({"started": "1", "since": "2020-01-01T00:00:00Z"}, True), ({"started": "1", "since": "2999-01-01T00:00:00Z"}, False), ({"since": "2020-01-01T00:00:00Z"}, False)],
     ids=["died before", "began later", "lives"],
 )
-def test_a_run_that_began_without_a_cluster_goes_on_over_the_lock_of_a_dead_one(this: Operation, holder: dict[str, str], goes_on: bool) -> None:
-    """Breaks when what is typed again ends red because of its own predecessor, or undoes what a later run did."""
+def test_a_run_begun_without_a_cluster_takes_over_only_earlier_dead_locks(this: Operation, holder: dict[str, str], goes_on: bool) -> None:
+    """A repeated command must not fail on its predecessor's lock, and must not undo the work of a later run."""
     held = [replace(this, id="other", **holder)]
 
     def module(module_args: dict[str, Any]) -> dict[str, Any]:
@@ -66,7 +65,7 @@ def test_a_run_that_began_without_a_cluster_goes_on_over_the_lock_of_a_dead_one(
 
 
 def test_two_dead_runs_are_taken_over_one_after_the_other(this: Operation) -> None:
-    """Breaks when a first deployment that was killed before and after its cluster lived can't be typed again."""
+    """A first deployment must be repeatable after it was killed twice, before and after the cluster came up."""
     before, after = replace(this, id="before", started="1"), replace(this, id="after", started="1")
 
     def module(module_args: dict[str, Any]) -> dict[str, Any]:
@@ -81,7 +80,7 @@ def test_two_dead_runs_are_taken_over_one_after_the_other(this: Operation) -> No
 
 
 def living(world: World) -> dict[str, Any]:
-    """An inventory of this machine, and the world as a cluster that was made of it."""
+    """Return an inventory for this machine, and adjust the fake cluster to match it."""
     member, node = world.members["meta1"], world.nodes["db1"]
     here = {"ansible_host": HERE, "horaemeta_binary": "/usr/bin/python3", "horaedb_binary": "/usr/bin/python3"}
     member.listed = lambda: {"ID": str(member.id), "name": "m1", "peerURLs": ["http://%s:2380" % HERE]}  # type: ignore[method-assign]
@@ -110,8 +109,8 @@ def world(make_world: Callable[..., World], tmp_path: pathlib.Path) -> Iterator[
 
 
 @needs_root
-def test_preflight_acquires_the_lock_and_releases_it_where_it_refuses(world: World, tmp_path: pathlib.Path) -> None:
-    """Breaks when a playbook works without the lock, a refused one keeps everybody out, or a dead one's isn't taken over."""
+def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: World, tmp_path: pathlib.Path) -> None:
+    """The second run also has to take over the lock that the first run left behind."""
     plays = [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}]
     groups, play = living(world), Play(tmp_path)
     passed = play(groups, plays)
@@ -128,7 +127,7 @@ def test_preflight_acquires_the_lock_and_releases_it_where_it_refuses(world: Wor
 
 @needs_root
 def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: World, tmp_path: pathlib.Path) -> None:
-    """Breaks when the role guard, the option `operation` of topology_check, the former task files of the role operation or the text of cluster_info are gone."""
+    """They use the guard role, the `operation` option of topology_check, the operation role's old task files and the text of cluster_info."""
     groups, play = living(world), Play(tmp_path)
     checked = {"horaedb.cluster.topology_check": {"operation": True}, "register": "checked"}
     read = {"horaedb.cluster.cluster_info": {"topology": "{{ checked.topology }}"}, "register": "read"}
@@ -136,16 +135,16 @@ def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: W
     tasks = [{**task, "run_once": True} for task in (checked, read, begun)]
     guard = {"ansible.builtin.include_role": {"name": "horaedb.cluster.guard"}, "vars": {"__guard_operation": True}}
     ended = [included("operation", "step", __operation_step="restart d1"), included("operation", "ended")]
-    done = play(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [guard, *tasks, *ended]}])
-    assert done.code == 0, done.text
+    run = play(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [guard, *tasks, *ended]}])
+    assert run.code == 0, run.text
     [entry] = journal.Journal(world.topology).entries()
     assert ({step.name for step in entry.steps}, entry.result) == ({"restart d1"}, journal.OK)
     assert operation_lock.EtcdLock(world.topology, 2).holder() is None
 
 
 @needs_root
-def test_an_inventory_that_cannot_be_read_again_keeps_nobody_out(world: World, tmp_path: pathlib.Path) -> None:
-    """Breaks when a lookup that answered before the lock was acquired, and fails afterwards, leaves the lock behind."""
+def test_the_lock_is_released_if_rereading_the_inventory_fails(world: World, tmp_path: pathlib.Path) -> None:
+    """The lookup succeeds before the lock is acquired and fails afterwards."""
     acquired, groups = tmp_path / "acquired", living(world)
     world.before_answer = lambda _call: acquired.touch()
     groups["horaedb"]["hosts"]["d1"]["horaedb_mysql_port"] = "{{ lookup('ansible.builtin.pipe', 'test ! -e %s && echo 3307') | int }}" % acquired
@@ -156,35 +155,34 @@ def test_an_inventory_that_cannot_be_read_again_keeps_nobody_out(world: World, t
 
 @needs_root
 @pytest.mark.parametrize("fails", [False, True])
-def test_the_lock_is_renewed_and_released_at_the_end_and_by_a_failure(world: World, tmp_path: pathlib.Path, fails: bool) -> None:
-    """Breaks when a playbook that is over, or has failed, keeps everybody out, or the journal doesn't say how it ended."""
+def test_success_and_failure_both_release_the_lock_and_are_journaled(world: World, tmp_path: pathlib.Path, fails: bool) -> None:
     work = [included("operation", "renew_lock", operation_step="restart d1"), {"ansible.builtin.fail": {"msg": "the disk is full"}, "when": fails}]
     block = {"block": [*work, included("operation", "release_lock")], "rescue": [included("operation", "fail")]}
-    done = Play(tmp_path)(living(world), [{"hosts": "all", "tasks": [PREFLIGHT, block]}])
+    run = Play(tmp_path)(living(world), [{"hosts": "all", "tasks": [PREFLIGHT, block]}])
     [entry] = journal.Journal(world.topology).entries()
     assert {step.name for step in entry.steps} == {"restart d1"}
     assert operation_lock.EtcdLock(world.topology, 2).holder() is None
     if fails:
-        done.refused("play.yml stopped: d1: the disk is full", "The cluster's lock is free.")
+        run.refused("play.yml stopped: d1: the disk is full", "The cluster's lock is free.")
         assert (entry.result, entry.message) == (journal.FAILED, "d1: the disk is full")
     else:
-        assert (done.code, entry.result, entry.message) == (0, journal.OK, ""), done.text
+        assert (run.code, entry.result, entry.message) == (0, journal.OK, ""), run.text
 
 
 def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[..., World], tmp_path: pathlib.Path) -> None:
-    """Breaks when a roll waits for the shards of one that only its own restart brings back, and ends red each time it is typed."""
+    """Only a restart of that node brings its shards back. In any other order, the rolling restart would wait for them and fail every time."""
     world = make_world(members=1)
     world.nodes["db3"].shards.clear()
-    known = {"preflight_result": {"topology_json": json.dumps(world.topology.to_dict())}}
+    facts = {"preflight_result": {"topology_json": json.dumps(world.topology.to_dict())}}
     choose = {"ansible.builtin.add_host": {"name": "{{ item }}", "groups": "horaedb_to_restart"}, "loop": list(world.nodes)}
-    say = {"ansible.builtin.debug": {"msg": "in this order: {{ groups['horaedb_in_order'] | join(', ') }}"}}
-    tasks = [{"ansible.builtin.set_fact": known}, choose, included("operation", "order_nodes"), say]
-    done = Play(tmp_path)({"horaedb": {"hosts": {node: {} for node in world.nodes}}}, [{"hosts": "all", "tasks": tasks}])
-    assert done.code == 0 and "in this order: db3, db1, db2" in done.text, done.text
+    print_order = {"ansible.builtin.debug": {"msg": "in this order: {{ groups['horaedb_in_order'] | join(', ') }}"}}
+    tasks = [{"ansible.builtin.set_fact": facts}, choose, included("operation", "order_nodes"), print_order]
+    run = Play(tmp_path)({"horaedb": {"hosts": {node: {} for node in world.nodes}}}, [{"hosts": "all", "tasks": tasks}])
+    assert run.code == 0 and "in this order: db3, db1, db2" in run.text, run.text
 
 
 def test_data_can_be_removed_without_preflight(tmp_path: pathlib.Path) -> None:
     (tmp_path / "data").mkdir()
     task = included("operation", "remove_data", operation_data_paths=[str(tmp_path / "data")], operation_data_user="no-such-user")
-    done = Play(tmp_path)({"horaedb": {"hosts": {"d1": {}}}}, [{"hosts": "all", "tasks": [task]}], horaedb_cluster_destroy_data=True)
-    assert done.code == 0 and not (tmp_path / "data").exists(), done.text
+    run = Play(tmp_path)({"horaedb": {"hosts": {"d1": {}}}}, [{"hosts": "all", "tasks": [task]}], horaedb_cluster_destroy_data=True)
+    assert run.code == 0 and not (tmp_path / "data").exists(), run.text

@@ -1,4 +1,4 @@
-"""Texts for operators are readable with Ansible's default configuration, and documents for programs stay whole."""
+"""Text for operators is readable with Ansible's default configuration, and output for programs stays intact."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ PLAY = {"hosts": "localhost", "gather_facts": False, "tasks": [{"horaedb.cluster
 
 
 @pytest.mark.parametrize(("callback", "shown"), [("default", "\none\n  two\n"), ("ansible.builtin.minimal", '"msg": "one\\n  two"')])
-def test_text_is_shown_as_the_reader_needs_it(tmp_path, callback, shown):
+def test_text_is_printed_plain_or_as_json_depending_on_the_callback(tmp_path, callback, shown):
     (tmp_path / "play.yml").write_text(json.dumps([PLAY]))
-    done = ansible(tmp_path, "playbook", "play.yml", ANSIBLE_STDOUT_CALLBACK=callback)
-    assert done.returncode == 0, done.stderr
-    assert [text for text in ("\none\n  two\n", '"msg": "one\\n  two"') if text in done.stdout] == [shown]
+    run = ansible(tmp_path, "playbook", "play.yml", ANSIBLE_STDOUT_CALLBACK=callback)
+    assert run.returncode == 0, run.stderr
+    assert [text for text in ("\none\n  two\n", '"msg": "one\\n  two"') if text in run.stdout] == [shown]

@@ -1,4 +1,4 @@
-"""What the callback `progress` says while ansible-playbook waits."""
+"""The output of the `progress` callback while ansible-playbook waits."""
 
 from __future__ import annotations
 
@@ -31,53 +31,52 @@ def run(folder: pathlib.Path, hosts: str) -> subprocess.CompletedProcess[str]:
     return ansible(folder, "playbook", "-i", hosts, "-c", "local", "-e", interpreter, "play.yml", ANSIBLE_CALLBACKS_ENABLED="horaedb.cluster.progress")
 
 
-def test_what_goes_on_is_told(waiting: pathlib.Path) -> None:
-    """Breaks when a host that has done its part is told of as if it were waited for."""
-    done = run(waiting, "meta1,meta2,")
-    assert done.returncode == 0, done.stdout + done.stderr
-    told = [line for line in done.stdout.splitlines() if line.startswith("still at work after ")]
-    assert told and told[-1].endswith(" s on meta1: Wait for an election"), done.stdout
+def test_progress_names_the_task_and_only_the_unfinished_hosts(waiting: pathlib.Path) -> None:
+    result = run(waiting, "meta1,meta2,")
+    assert result.returncode == 0, result.stdout + result.stderr
+    progress_lines = [line for line in result.stdout.splitlines() if line.startswith("still at work after ")]
+    assert progress_lines and progress_lines[-1].endswith(" s on meta1: Wait for an election"), result.stdout
 
 
-def test_a_run_that_failed_has_its_logs_collected(waiting: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """There is no cluster here, so that fails as well, which is told and changes nothing else."""
+def test_a_failed_run_starts_the_log_collection_once(waiting: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """There is no cluster here, so the collection fails too. That failure is reported and doesn't change the exit code."""
     monkeypatch.setenv("HORAEDB_PROGRESS_SUPPORT", "true")
     (waiting / "play.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.command": "false"}]}]))
-    done = run(waiting, "meta1,")
-    assert done.returncode == 2
-    assert done.stdout.count("collecting logs and state") == 1 and "that failed: " in done.stdout
+    result = run(waiting, "meta1,")
+    assert result.returncode == 2
+    assert result.stdout.count("collecting logs and state") == 1 and "that failed: " in result.stdout
 
 
 @pytest.mark.parametrize("packed", [True, False])
-def test_an_archive_of_the_hosts_that_answer_is_one(packed: bool, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when nobody is told where it is, because support.yml ends red where a host can't be reached, or when one is named that isn't there."""
+def test_the_support_archive_is_named_only_if_it_exists(packed: bool, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """support.yml fails if a host is unreachable, but it may still have written an archive for the other hosts."""
     archive = tmp_path / "defaultCluster-support.tar.gz"
     if packed:
         archive.touch()
     monkeypatch.setattr(sys, "executable", program(tmp_path, "echo 'TASK [Write the archive %s] ****'\nexit 4\n" % archive))
-    said: list[str] = []
+    messages: list[str] = []
     callback = progress.CallbackModule()
     monkeypatch.setattr(callback, "get_option", {"support": True}.get)
-    monkeypatch.setattr(callback._display, "display", said.append)
+    monkeypatch.setattr(callback._display, "display", messages.append)
     callback.v2_playbook_on_stats(SimpleNamespace(failures={}, dark={"meta3": 1}))
-    assert said[-1].startswith("it is in %s" % archive if packed else "that failed: ")
+    assert messages[-1].startswith("it is in %s" % archive if packed else "that failed: ")
 
 
 def program(folder: pathlib.Path, text: str) -> str:
-    """What is run in place of Python."""
+    """Write a shell script that replaces the Python interpreter, and return its path."""
     (folder / "program").write_text("#!/bin/sh\n" + text)
     (folder / "program").chmod(0o755)
     return str(folder / "program")
 
 
-def test_what_runs_beside_a_run_has_no_terminal(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when it can ask for a vault's password on the terminal, where another run writes and nobody expects a question."""
+def test_a_background_playbook_has_no_terminal(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Otherwise it could prompt for a vault password on the terminal to which the main run writes."""
     monkeypatch.setattr(sys, "executable", program(tmp_path, "readlink /proc/$$/fd/0\necho $$\ncut -d ' ' -f 6 /proc/$$/stat\n"))
     source, process, session = progress._run("some.playbook").stdout.split()
     assert (source, session) == ("/dev/null", process)
 
 
-# Ends while the other one is at work, as a run does that is over or was interrupted.
+# Exits while the background playbook is still running, like a run that has finished or was interrupted.
 ENDS = """
 import os, sys, threading, time
 from ansible_collections.horaedb.cluster.plugins.callback import progress
@@ -88,10 +87,10 @@ while not os.path.exists("begun"):
 """
 
 
-def test_what_runs_beside_a_run_ends_with_it(tmp_path: pathlib.Path) -> None:
-    """Breaks when it, or what it has started, goes on after the run whose terminal it doesn't share."""
+def test_a_background_playbook_and_its_children_exit_with_the_run(tmp_path: pathlib.Path) -> None:
+    """They don't share the run's terminal, so they could outlive the run."""
     os.mkfifo(tmp_path / "held")
-    # Whoever reads sees the end when all have ended who have it open.
+    # The reader gets EOF once every process that has the FIFO open for writing has exited.
     with subprocess.Popen(["cat", "held"], cwd=tmp_path) as reader:
         sleeps = program(tmp_path, "exec 3>held\n: >begun\nsleep 60\nsleep 60\n")
         environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}

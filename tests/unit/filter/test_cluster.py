@@ -1,4 +1,4 @@
-"""The filters as a template sees them: values of every sort in, a file or a sentence out."""
+"""The filters as templates use them: they accept values of any type and return file content or a clear error."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ UNIT = {"description": "d", "user": "u", "group": "g", "command": "c"}
 
 
 class Lazy(Mapping[str, Any]):
-    """A mapping that is no dict, as Ansible's own are."""
+    """A mapping that isn't a dict, like Ansible's own mappings."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._values = values
@@ -35,7 +35,7 @@ class Lazy(Mapping[str, Any]):
 
 
 class Tagged(str):
-    """A text that carries where it came from."""
+    """A str subclass, like Ansible's strings that carry their origin."""
 
 
 def test_to_toml_writes_plain_types() -> None:
@@ -44,22 +44,22 @@ def test_to_toml_writes_plain_types() -> None:
 
 
 @pytest.mark.parametrize("value", [None, [None], {"a": None}, object()])
-def test_to_toml_refuses_what_toml_does_not_know(value: Any) -> None:
+def test_to_toml_refuses_values_that_toml_cannot_represent(value: Any) -> None:
     with pytest.raises(AnsibleFilterError, match="to_toml: .*TOML knows"):
         FILTERS["to_toml"]({"a": value})
 
 
-def test_to_toml_without_its_library(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_to_toml_names_the_missing_library(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "tomli_w", None)
     with pytest.raises(AnsibleFilterError, match="pip install tomli-w"):
         FILTERS["to_toml"]({})
 
 
-def test_configs_come_from_the_dict_that_travelled() -> None:
-    travelled = Lazy(good().to_dict())
-    over = {"logger": {"level": "debug"}}
-    assert FILTERS["horaemeta_config"](travelled, "meta1") == daemon_config.horaemeta_config(good(), "meta1")
-    assert FILTERS["horaedb_config"](travelled, "db1", over) == daemon_config.horaedb_config(good(), "db1", over)
+def test_config_filters_accept_a_serialized_topology() -> None:
+    serialized = Lazy(good().to_dict())
+    overrides = {"logger": {"level": "debug"}}
+    assert FILTERS["horaemeta_config"](serialized, "meta1") == daemon_config.horaemeta_config(good(), "meta1")
+    assert FILTERS["horaedb_config"](serialized, "db1", overrides) == daemon_config.horaedb_config(good(), "db1", overrides)
 
 
 @pytest.mark.parametrize(
@@ -70,13 +70,13 @@ def test_configs_come_from_the_dict_that_travelled() -> None:
         ("horaedb_config", {}, "db1", "horaedb_config: "),
     ],
 )
-def test_configs_refuse_in_a_sentence(name: str, topology: Any, host: str, words: str) -> None:
+def test_config_filters_refuse_a_wrong_host_or_topology(name: str, topology: Any, host: str, words: str) -> None:
     with pytest.raises(AnsibleFilterError, match=words):
         FILTERS[name](topology, host)
 
 
-def test_service_unit_takes_texts_for_numbers_and_booleans() -> None:
-    """As `-e horaedb_stop_timeout=60 -e horaedb_private_users=false` gives them."""
+def test_service_unit_accepts_numbers_and_booleans_as_strings() -> None:
+    """`-e horaedb_stop_timeout=60 -e horaedb_private_users=false` passes both values as strings."""
     unit = FILTERS["service_unit"]({**UNIT, "stop_timeout": "60", "limit_nofile": "1000", "private_users": "false"})
     assert {"TimeoutStopSec=60", "LimitNOFILE=1000", "PrivateUsers=no"} <= set(unit.splitlines())
 
@@ -84,12 +84,12 @@ def test_service_unit_takes_texts_for_numbers_and_booleans() -> None:
 @pytest.mark.parametrize(
     "change", [{"stop_timeout": "soon"}, {"limit_nofile": None}, {"private_users": "maybe"}, {"unknown": 1}, {"user": None, "extra": 5}]
 )
-def test_service_unit_refuses_in_a_sentence(change: dict[str, Any]) -> None:
+def test_service_unit_refuses_invalid_options(change: dict[str, Any]) -> None:
     with pytest.raises(AnsibleFilterError, match="service_unit: "):
         FILTERS["service_unit"]({**UNIT, **change})
 
 
-def test_host_files() -> None:
+def test_host_files_returns_four_files_and_refuses_an_incomplete_spec() -> None:
     spec = {"name": "n", "user": "u", "data_dirs": (Tagged("/d"),), "log_dir": "/l"}
     assert [file["path"] for file in FILTERS["host_files"](Lazy(spec))] == [
         "/etc/sysusers.d/n.conf",
@@ -102,7 +102,7 @@ def test_host_files() -> None:
 
 
 def hostvars(leader: str | None, **results: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
-    """What site.yml has registered when it comes to the roll: preflight's answer on every host, the daemons' where they ran."""
+    """Return the variables that site.yml registers before a rolling restart: the results of preflight and of the daemon roles."""
     return {host: {"preflight_result": {"leader": leader}, **registered} for host, registered in results.items()}
 
 
@@ -117,13 +117,13 @@ def hostvars(leader: str | None, **results: Mapping[str, Any]) -> dict[str, dict
         ("meta1", [], []),
     ],
 )
-def test_roll_order_is_the_stale_ones_leader_last(leader: str | None, stale: list[str], order: list[str]) -> None:
+def test_roll_order_lists_the_stale_hosts_with_the_leader_last(leader: str | None, stale: list[str], order: list[str]) -> None:
     hosts = ["meta1", "meta2", "meta3"]
     values = hostvars(leader, **{host: {"horaemeta_result": {"stale": host in stale}} for host in hosts})
     assert FILTERS["roll_order"](hosts, values, ["horaemeta_result"]) == order
 
 
-def test_roll_order_rolls_a_host_once_for_several_daemons_and_never_one_that_was_not_reached() -> None:
+def test_roll_order_lists_each_host_once_and_skips_hosts_without_results() -> None:
     values = hostvars(
         "meta1",
         db1={"horaedb_result": {"stale": False}, "meta_proxy_result": {"stale": True}},
@@ -134,13 +134,13 @@ def test_roll_order_rolls_a_host_once_for_several_daemons_and_never_one_that_was
     assert FILTERS["roll_order"](list(values), values, ["horaedb_result", "meta_proxy_result"]) == ["db1", "db2"]
 
 
-def test_roll_order_without_a_guard() -> None:
+def test_roll_order_works_without_a_preflight_result() -> None:
     values = {"db1": {"horaedb_result": {"stale": True}}}
     assert FILTERS["roll_order"](["db1"], values, ["horaedb_result"]) == ["db1"]
 
 
 def test_filters_work_in_playbooks_made_with_release_0_4_0() -> None:
-    """Breaks when a copied play finds no host any more, so that it restarts or repairs nothing and ends well."""
+    """Otherwise a copied play would match no hosts, restart or repair nothing, and still succeed."""
     plan = {"restart": ["db2"], "lost": [3]}
     values = {
         "db1": {"preflight_result": {"remote": ["db1"], "lost": [3]}, "horaedb_result": {"stale": True}, "__repair": plan},
@@ -156,33 +156,33 @@ def test_filters_work_in_playbooks_made_with_release_0_4_0() -> None:
     }
 
 
-def test_roll_order_of_all_begins_with_what_an_interrupted_run_left_down() -> None:
-    """Breaks when a second member is stopped while the first is still down, or a restart leaves a host out that isn't stale."""
+def test_a_full_roll_includes_every_host_and_starts_with_stopped_members() -> None:
+    """A second member must not be stopped while the first is still down after an interrupted run."""
     values = {host: {"preflight_result": {"leader": "meta2", "down": ["meta3"]}} for host in ("meta1", "meta2", "meta3")}
     assert FILTERS["roll_order"](list(values), values, ["horaemeta_result"], True) == ["meta3", "meta1", "meta2"]
     assert FILTERS["roll_order"](list(values), values, ["horaemeta_result"], "false") == []
 
 
-def test_maintenance_takes_a_host_of_both_groups_once_with_the_data_nodes() -> None:
-    """Breaks when a member's host is rebooted twice, or the leader's first."""
+def test_maintenance_lists_a_host_in_both_groups_once_as_a_data_node() -> None:
+    """No host may be rebooted twice, and the leader's host must not be first."""
     groups = {"horaemeta": ["m1", "m2", "both"], "horaedb": ["both", "d1"]}
     values = {host: {"preflight_result": {"leader": "m1", "down": []}} for host in ("m1", "m2", "both", "d1")}
     assert FILTERS["maintenance_order"](groups, values) == ["m2", "m1", "both", "d1"]
     assert FILTERS["maintenance_order"](groups, values, "false") == ["both", "d1"]
 
 
-def test_maintenance_goes_on_where_a_run_has_died() -> None:
-    """Breaks when another data node is to go first, which waits for the one that is out. Without a quorum both members count as down."""
+def test_maintenance_resumes_with_the_data_node_that_is_down() -> None:
+    """Any other data node would wait for the node that is down. Without a quorum, both members count as down."""
     groups = {"horaemeta": ["h1", "h2"], "horaedb": ["h1", "h2", "h3"]}
     values = {host: {"preflight_result": {"leader": None, "down": ["h1", "h2"], "silent_nodes": ["h2"]}} for host in ("h1", "h2", "h3")}
     assert FILTERS["maintenance_order"](groups, values) == ["h2", "h1", "h3"]
 
 
-def test_hosts_of_other_groups_are_put_into_ours() -> None:
+def test_hosts_of_custom_groups_are_added_to_the_standard_groups() -> None:
     groups = {"tsdb_meta": ["m1"], "tsdb_data": ["d1", "d2"], "horaedb": ["d1"], "all": ["m1", "d1", "d2"]}
-    wanted = FILTERS["hosts_of_other_groups"]
-    assert wanted(groups, "horaemeta", "horaedb") == []
-    assert wanted(groups, "tsdb_meta", "tsdb_data") == [{"host": "m1", "group": "horaemeta"}, {"host": "d2", "group": "horaedb"}]
+    hosts_to_add = FILTERS["hosts_of_other_groups"]
+    assert hosts_to_add(groups, "horaemeta", "horaedb") == []
+    assert hosts_to_add(groups, "tsdb_meta", "tsdb_data") == [{"host": "m1", "group": "horaemeta"}, {"host": "d2", "group": "horaedb"}]
 
 
 @pytest.mark.parametrize(
@@ -192,14 +192,14 @@ def test_hosts_of_other_groups_are_put_into_ours() -> None:
         ({"tsdb_meta": ["m1"], "horaemeta": ["m1", "m9"]}, r"the group horaemeta has other hosts as well \(m9\)"),
     ],
 )
-def test_other_groups_that_cannot_be_meant_are_refused(groups: Mapping[str, list[str]], why: str) -> None:
-    """Breaks when a misspelt group is a run about nothing, or another cluster's member is taken for this one's."""
+def test_an_empty_or_conflicting_custom_group_is_refused(groups: Mapping[str, list[str]], why: str) -> None:
+    """A misspelt group would make the run do nothing, and a member of another cluster could be mistaken for one of this cluster."""
     with pytest.raises(AnsibleFilterError, match=why):
         FILTERS["hosts_of_other_groups"](groups, "tsdb_meta", "horaedb")
 
 
-def test_daemons_in_use_are_what_the_roles_registered() -> None:
-    """Breaks when the journal lacks a daemon, or a host of which nothing is known stands there as empty."""
+def test_daemons_in_use_come_from_the_registered_role_results() -> None:
+    """The journal must list every daemon, and must omit hosts without results."""
     old, new = {"version": "2.1.0", "generation": "a"}, {"version": "2.2.0", "generation": "b"}
     values = {
         "db1": {"horaedb_result": {"before": old, "after": new}, "meta_proxy_result": {"before": {}, "after": new}},
@@ -213,14 +213,14 @@ def test_daemons_in_use_are_what_the_roles_registered() -> None:
     }
 
 
-def test_the_failure_of_a_loop_is_that_of_its_item() -> None:
-    """Breaks when remove_member.yml ends with `One or more items failed`."""
+def test_a_failed_loop_reports_the_message_of_its_failed_item() -> None:
+    """Otherwise remove_member.yml ends with `One or more items failed`."""
     loop = {"msg": "One or more items failed", "results": [{"msg": "fine"}, {"failed": True, "msg": "no quorum"}]}
     assert FILTERS["failures"](["m1"], {"m1": {"ansible_failed_result": loop}})["message"] == "m1: no quorum"
 
 
-def test_failures_name_the_hosts_that_failed_and_all_where_one_was_not_reached() -> None:
-    """Breaks when the recap blames hosts that are well, or a run goes on past a host that can't be reached."""
+def test_failures_lists_the_failed_hosts_or_all_if_one_is_unreachable() -> None:
+    """The recap must not blame healthy hosts, and a run must stop if a host is unreachable."""
     values: dict[str, Any] = {"db1": {}, "db2": {"ansible_failed_result": {"msg": "it crashed"}}, "db3": {"ansible_failed_result": {"msg": "too"}}}
     assert FILTERS["failures"](list(values), values) == {"hosts": ["db2", "db3"], "message": "db2: it crashed"}
     assert FILTERS["failures"](["db1"], values) == {"hosts": ["db1"], "message": "a host can't be reached"}
@@ -230,31 +230,31 @@ def test_failures_name_the_hosts_that_failed_and_all_where_one_was_not_reached()
     ("wanted", "source"),
     [("newest", ("m2", "/var/lib/horaemeta")), ("m1:/backups/old", ("m1", "/backups/old")), ("/srv/copy", ("", "/srv/copy")), (None, None), ("m1", None)],
 )
-def test_what_metadata_are_restored_from(wanted: Any, source: Any) -> None:
-    """Breaks when an older source is taken for the newest one, or one is taken that nobody has named."""
+def test_the_restore_source_is_the_newest_or_the_named_source(wanted: Any, source: Any) -> None:
+    """If no valid source is named, the refusal lists the sources, newest first."""
     old, new = ({"kind": kind, "path": path, "revision": revision, "keys": 9, "changed": "-"} for kind, path, revision in KINDS)
     hostvars = {"m1": {"found": {"sources": [old]}}, "m2": {"found": {"sources": [new]}}}
-    found = FILTERS["metadata_source"](["m1", "m2"], hostvars, "found", wanted)
+    choice = FILTERS["metadata_source"](["m1", "m2"], hostvars, "found", wanted)
     if source is None:
-        assert found["refusal"].index("restore_from=m2 ") < found["refusal"].index("restore_from=m1:/backups/old ")
+        assert choice["refusal"].index("restore_from=m2 ") < choice["refusal"].index("restore_from=m1:/backups/old ")
     else:
-        assert (found["host"], found["path"], found["refusal"]) == (*source, "")
+        assert (choice["host"], choice["path"], choice["refusal"]) == (*source, "")
 
 
-def test_the_newest_is_not_guessed_after_a_restore() -> None:
-    """Breaks when what was given up by a restore, and has more changes, comes back instead of what was done since."""
-    given_up = {"kind": "snapshot", "path": "/backups/old", "revision": 5000, "keys": 9, "changed": "2026-11-24T10:00:00Z"}
-    lives = {"kind": "snapshot", "path": "/backups/new", "revision": 3500, "keys": 9, "changed": "2026-11-25T10:00:00Z"}
-    found = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": [given_up, lives]}}}, "found", "newest")
-    assert found["path"] == "" and "as after a restore" in found["refusal"] and "restore_from=m1:/backups/new " in found["refusal"]
+def test_newest_is_refused_if_the_later_snapshot_has_a_lower_revision() -> None:
+    """Metadata discarded by an earlier restore can have the higher revision. It must not replace the changes made since."""
+    discarded = {"kind": "snapshot", "path": "/backups/old", "revision": 5000, "keys": 9, "changed": "2026-11-24T10:00:00Z"}
+    current = {"kind": "snapshot", "path": "/backups/new", "revision": 3500, "keys": 9, "changed": "2026-11-25T10:00:00Z"}
+    choice = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": [discarded, current]}}}, "found", "newest")
+    assert choice["path"] == "" and "as after a restore" in choice["refusal"] and "restore_from=m1:/backups/new " in choice["refusal"]
 
 
-def test_the_newest_of_snapshots_that_were_taken_together() -> None:
-    """Breaks when `newest` is refused because the member that was behind by some changes was the last to write its snapshot."""
+def test_newest_picks_the_highest_revision_among_snapshots_taken_together() -> None:
+    """A member that lags by a few changes may write its snapshot last. That must not cause a refusal."""
     times = {5000: "2026-11-24T10:00:00Z", 4998: "2026-11-24T10:00:02Z"}
     hosts = {"m%d" % n: {"kind": "snapshot", "path": "/backups/new", "revision": n, "keys": 9, "changed": changed} for n, changed in times.items()}
-    found = FILTERS["metadata_source"](list(hosts), {host: {"found": {"sources": [source]}} for host, source in hosts.items()}, "found", "newest")
-    assert found == {"host": "m5000", "path": "/backups/new", "refusal": ""}
+    choice = FILTERS["metadata_source"](list(hosts), {host: {"found": {"sources": [source]}} for host, source in hosts.items()}, "found", "newest")
+    assert choice == {"host": "m5000", "path": "/backups/new", "refusal": ""}
 
 
 @pytest.mark.parametrize(
@@ -269,21 +269,20 @@ def test_the_newest_of_snapshots_that_were_taken_together() -> None:
     ],
 )
 def test_a_path_on_the_controller_may_have_colons(wanted: str, path: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a snapshot with the time in its name can't be restored, when what a member should have is looked for on the controller, or a path from where
-    the operator is in the role."""
+    """Snapshot names can contain a time. HOST:PATH is never looked up on the controller, and a relative path starts at the operator's directory."""
     monkeypatch.setenv("PWD", "/home/me")
     monkeypatch.setenv("HOME", "/root")
     old = {"kind": "snapshot", "path": "/backups/old", "revision": 7, "keys": 9, "changed": "-"}
-    found = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": [old]}}}, "found", wanted)
-    assert (found["host"], found["path"], bool(found["refusal"])) == ("", path, not path)
+    choice = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": [old]}}}, "found", wanted)
+    assert (choice["host"], choice["path"], bool(choice["refusal"])) == ("", path, not path)
 
 
 @pytest.mark.parametrize("wanted", ["newest", "m1", None])
-def test_no_member_has_anything_to_restore_from(wanted: Any) -> None:
-    """Breaks when `newest` is taken for the name of a file, or somebody is offered the first of no sources."""
-    found = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": []}}}, "found", wanted)
-    assert found["path"] == "" and found["refusal"].startswith("no member has anything to restore from. ")
-    assert "restore_from=PATH" in found["refusal"] and "newest" not in found["refusal"]
+def test_without_member_sources_the_refusal_suggests_a_controller_path(wanted: Any) -> None:
+    """`newest` must be neither treated as a file name nor suggested if there are no sources."""
+    choice = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": []}}}, "found", wanted)
+    assert choice["path"] == "" and choice["refusal"].startswith("no member has anything to restore from. ")
+    assert "restore_from=PATH" in choice["refusal"] and "newest" not in choice["refusal"]
     assert FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": []}}}, "found", "/srv/copy")["path"] == "/srv/copy"
 
 

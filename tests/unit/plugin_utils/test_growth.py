@@ -1,4 +1,4 @@
-"""The checks before a run, for clusters of hundreds of hosts. What is counted is calls of functions: the same on every machine."""
+"""The cost of the preflight checks for hundreds of hosts. It is measured in function calls, which are the same on every machine."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import m
 
 from tests.unit.helpers.model_inventory import MEMBERS, with_defaults
 
-# 1,000 hosts took 0.9 s of a processor, with 2,600 calls for each.
+# 1,000 hosts took 0.9 s of CPU time, with 2,600 calls per host.
 CALLS_PER_HOST = 3500
 
 
 def calls(nodes: int) -> int:
-    """Of the model and all rules about it."""
+    """Count the function calls needed to build the model and run its topology rules."""
     counts = {"horaemeta_default_cluster_node_count": nodes, "horaemeta_default_cluster_shard_total": nodes}
     members = with_defaults(MEMBERS, {"*": counts}, MEMBER_ROLES)
     places = {"db%d" % number: {"ansible_host": "198.18.%d.%d" % divmod(number, 250)} for number in range(nodes)}
@@ -27,8 +27,8 @@ def calls(nodes: int) -> int:
     return int(pstats.Stats(profile).total_calls)  # type: ignore[attr-defined]
 
 
-def test_a_thousand_hosts_cost_a_thousand_times_one() -> None:
-    """Breaks when a rule compares each host with every other, or does for each what is the same for all."""
+def test_the_cost_of_the_checks_grows_linearly_with_the_hosts() -> None:
+    """No rule may compare every pair of hosts, or repeat for each host the work that is the same for all."""
     few, many = calls(250), calls(1000)
     assert many <= 4.2 * few, (few, many)
     assert many <= 1000 * CALLS_PER_HOST, many

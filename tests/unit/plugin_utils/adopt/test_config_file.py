@@ -1,4 +1,4 @@
-"""The module config_check: a file that somebody else wrote. The plugin itself is run by ansible in test_config_play.py."""
+"""The checks of config_check on a hand-written file. tests/unit/action/test_config.py runs the plugin itself through Ansible."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt import config_file
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.config_file import Unreadable, findings, line_of, sentence
 
-# The wrong keys that upstream's own examples carry, in one file.
+# The invalid keys from upstream's own examples, in one file.
 SAMPLE = """\
 [server]
 bind_addr = "0.0.0.0"
@@ -56,10 +56,10 @@ mode = "NoMeta"
 
 
 def told(text: str, daemon: str = "horaedb", **options: Any) -> dict[tuple[str, int], str]:
-    return {(one["path"], one["line"]): one["rule"] for one in findings(daemon, text, "2.1.0", **options)}
+    return {(finding["path"], finding["line"]): finding["rule"] for finding in findings(daemon, text, "2.1.0", **options)}
 
 
-def test_a_sample_of_upstream() -> None:
+def test_invalid_keys_in_upstream_examples_are_found_with_their_lines() -> None:
     assert told(SAMPLE) == {
         ("server.deploy_mode", 3): "settings.unknown",
         ("runtime.background_thread_num", 6): "settings.unknown",
@@ -77,13 +77,13 @@ def test_a_sample_of_upstream() -> None:
     assert "canary" not in str(findings("horaedb", SAMPLE, "2.1.0"))
 
 
-def test_a_sentence_names_the_file_and_the_line() -> None:
+def test_a_message_names_the_file_and_the_line() -> None:
     first = findings("horaedb", SAMPLE, "2.1.0")[0]
     assert sentence(first, "/etc/x.toml").startswith("[settings.unknown] /etc/x.toml:3: server.deploy_mode ")
     assert sentence(first, "/etc/x.toml").endswith("cluster_deployment.mode.")
 
 
-def test_horaemeta_and_its_environment() -> None:
+def test_horaemeta_settings_and_environment_are_checked() -> None:
     text = 'http-port = 8080\ndefault-http-port = 8080\nflow-limiter = {limit = "x"}\n'
     assert told(text, "horaemeta", environment={"LEASE_SEC": "x", "NODE_NAMES": "y"}) == {
         ("default-http-port", 2): "settings.unknown",
@@ -93,7 +93,7 @@ def test_horaemeta_and_its_environment() -> None:
     }
 
 
-def test_what_the_environment_sets_may_be_missing_in_the_file() -> None:
+def test_a_key_set_in_the_environment_may_be_missing_from_the_file() -> None:
     text = '[analytic.wal]\ntype = "Local"\n[cluster_deployment]\nmode = "WithMeta"\n'
     assert [path for path, _line in told(text)] == [
         "cluster_deployment.meta_client.cluster_name",
@@ -108,26 +108,26 @@ def test_an_empty_file_lacks_the_wal() -> None:
     assert findings("horaemeta", "", None) == []
 
 
-def test_a_build_with_more() -> None:
+def test_a_build_feature_allows_its_wal_type() -> None:
     text = '[analytic.wal]\ntype = "RocksDB"\n'
     assert told(text) == {("analytic.wal.type", 2): "settings.value"}
     assert told(text, features=["wal-rocksdb"]) == {}
 
 
 @pytest.mark.parametrize("text", ["a = ", "[a\n", 'a = "canary\n', "a = 1\na = 2", "key_secret = canary"])
-def test_what_is_no_toml_is_a_sentence(text: str) -> None:
+def test_invalid_toml_is_refused_without_showing_its_content(text: str) -> None:
     with pytest.raises(Unreadable, match="TOML") as caught:
         findings("horaedb", text, "2.1.0")
     assert "canary" not in str(caught.value)
 
 
-def test_a_controller_that_reads_no_toml_is_told_what_to_install(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_toml_parser_gets_an_installation_hint(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(config_file, "tomllib", None)
     with pytest.raises(Unreadable, match="pip install tomli"):
         findings("horaedb", "", "2.1.0")
 
 
-def test_a_version_that_is_none() -> None:
+def test_an_invalid_version_raises_value_error() -> None:
     with pytest.raises(ValueError, match="invalid literal"):
         findings("horaedb", "", "newest")
 
@@ -146,13 +146,13 @@ def test_a_version_that_is_none() -> None:
         (("j k",), 10),
     ],
 )
-def test_lines(path: tuple[Any, ...], line: int) -> None:
+def test_line_of_finds_the_key_or_its_enclosing_table(path: tuple[Any, ...], line: int) -> None:
     text = 'a.b = 1\n[c]\nd = 2\ne = {f = 1}\n\n[[g]]\nh = 1\n[[g]] # again\n  # x = 1\n["j k"]\n'
     assert line_of(text, path) == line
 
 
 def test_horaemeta_reads_keys_in_any_case() -> None:
-    """Breaks when a wrong value passes as an unknown key, or the line of the key isn't found."""
+    """An invalid value must not be reported as an unknown key, and the key's line must still be found."""
     assert told("Http-Port = 99999\n[Log]\nLEVEL = 'WARN'\nFile = 1\n", "horaemeta") == {
         ("http-port", 1): "settings.value",
         ("log.file", 4): "settings.value",

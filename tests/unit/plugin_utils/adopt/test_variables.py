@@ -1,4 +1,4 @@
-"""Daemons that were installed by hand: what is read of them, and the variables that make the same file."""
+"""Adoption of daemons that were installed by hand: reading their setup, and deriving variables that reproduce their configuration."""
 
 from __future__ import annotations
 
@@ -85,14 +85,14 @@ def made(daemon: str, text: str, show: bool = False, **found: Any) -> Any:
     return adopted(daemon, InstalledDaemon(**{**base, **found}), "2.1.0", defaults(daemon), show)
 
 
-def test_a_data_node() -> None:
+def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
     environment = {
         "HORAEDB_SERVER_ADDR": "192.0.2.31",
         "HORAEDB_DEFAULT_CATALOG": "ceresdb",
         "PATH": "/bin",
         "AWS_SECRET_ACCESS_KEY": "canary-env",
     }
-    answer = made(
+    adoption = made(
         "horaedb",
         DB,
         environment=environment,
@@ -101,7 +101,7 @@ def test_a_data_node() -> None:
         limit_nofile="100000",
         unit="horaedb-server.service",
     )
-    assert answer.variables == {
+    assert adoption.variables == {
         "horaedb_server_addr": "192.0.2.31",
         "horaedb_http_port": 6440,
         "horaedb_meta_endpoint": "http://192.0.2.99:2379",
@@ -124,21 +124,24 @@ def test_a_data_node() -> None:
         },
         "horaedb_environment": {"HORAEDB_DEFAULT_CATALOG": "ceresdb", "AWS_SECRET_ACCESS_KEY": "{{ vault_horaedb_aws_secret_access_key }}"},
     }
-    assert "canary" not in str(answer)
-    assert [finding["path"] for finding in answer.findings] == ["server.deploy_mode"]
-    assert any("server.deploy_mode" in note for note in answer.notes)
+    assert "canary" not in str(adoption)
+    assert [finding["path"] for finding in adoption.findings] == ["server.deploy_mode"]
+    assert any("server.deploy_mode" in note for note in adoption.notes)
     assert (
         "Put the value of analytic.storage.object_store.key_secret into a vault as vault_horaedb_analytic_storage_object_store_key_secret."
-        in answer.notes
+        in adoption.notes
     )
 
 
 def test_the_password_of_a_proxy_is_a_secret() -> None:
-    """Breaks when the password in an environment variable's URL is printed, because the variable's name doesn't tell of it."""
+    """The variable's name doesn't reveal that its URL contains a password."""
     proxy = {"HTTPS_PROXY": "http://bob:canary@proxy:3128", "HTTP_PROXY": "http://proxy:3128"}
-    found = made("horaedb", DB, environment=proxy, given=frozenset(proxy))
-    assert found.variables["horaedb_environment"] == {"HTTPS_PROXY": "{{ vault_horaedb_https_proxy }}", "HTTP_PROXY": "http://proxy:3128"}
-    assert "canary" not in str(found)
+    adoption = made("horaedb", DB, environment=proxy, given=frozenset(proxy))
+    assert adoption.variables["horaedb_environment"] == {
+        "HTTPS_PROXY": "{{ vault_horaedb_https_proxy }}",
+        "HTTP_PROXY": "http://proxy:3128",
+    }
+    assert "canary" not in str(adoption)
     assert made("horaedb", DB, True, environment=proxy, given=frozenset(proxy)).variables["horaedb_environment"] == proxy
 
 
@@ -154,22 +157,22 @@ WAL = '[analytic.wal]\ntype = "Local"\ndata_dir = "/data/horaedb"\n'
         (WAL, ("Local", "/tmp/horaedb"), ("Local", "/data/horaedb")),
     ],
 )
-def test_data_stay_where_the_daemon_has_them_by_default(text: str, store: tuple[str, str], wal: tuple[str, str]) -> None:
-    """Breaks when the variables put a WAL or an object store whose directory the file doesn't name beside the other one, where nothing is."""
+def test_an_unset_data_directory_keeps_the_daemon_default(text: str, store: tuple[str, str], wal: tuple[str, str]) -> None:
+    """If the file names only the WAL's or the object store's directory, the other data is still in the daemon's default directory."""
     variables = made("horaedb", text).variables
     assert "horaedb_data_dir" not in variables
     for name, (kind, folder) in (("horaedb_object_store", store), ("horaedb_wal", wal)):
         assert variables[name] == {"type": kind, "data_dir": folder}
 
 
-def test_secrets_are_shown_when_that_is_asked_for() -> None:
+def test_secrets_are_shown_on_request() -> None:
     store = made("horaedb", DB, show=True).variables["horaedb_object_store"]
     assert (store["key_secret"], store["endpoint"]) == ("canary-secret", "https://user:canary-url@s3.example.com")
 
 
-def test_a_member() -> None:
-    answer = made("horaemeta", META, environment={"HTTP_PORT": "9090"}, user="root")
-    assert answer.variables == {
+def test_a_member_setup_becomes_variables() -> None:
+    adoption = made("horaemeta", META, environment={"HTTP_PORT": "9090"}, user="root")
+    assert adoption.variables == {
         "horaemeta_address": "192.0.2.11",
         "horaemeta_client_port": 12379,
         "horaemeta_peer_port": 12380,
@@ -180,27 +183,28 @@ def test_a_member() -> None:
         "horaemeta_user": "root",
         "horaemeta_settings": {"etcd-start-timeout-ms": 30000},
     }
-    assert any("runs as root" in note for note in answer.notes)
+    assert any("runs as root" in note for note in adoption.notes)
 
 
-def test_what_the_collection_installed_itself_is_said() -> None:
-    """Breaks when it tells an operator to stop the collection's own unit, or to set what its units set."""
-    found = made("horaemeta", 'data-dir = "/srv/meta"\n', unit="horaemeta.service", environment={"HORAE_GENERATION": "0123456789ab"})
-    assert "horaemeta_environment" not in found.variables
-    assert any("there is nothing to adopt" in note for note in found.notes) and not any("Stop and disable" in note for note in found.notes)
+def test_a_daemon_installed_by_the_collection_has_nothing_to_adopt() -> None:
+    """The notes must not advise stopping the collection's own unit or setting variables that this unit sets."""
+    adoption = made("horaemeta", 'data-dir = "/srv/meta"\n', unit="horaemeta.service", environment={"HORAE_GENERATION": "0123456789ab"})
+    assert "horaemeta_environment" not in adoption.variables
+    assert any("there is nothing to adopt" in note for note in adoption.notes) and not any(
+        "Stop and disable" in note for note in adoption.notes
+    )
 
 
-def test_defaults_of_upstream_that_are_not_the_collection_s_are_said() -> None:
-    answer = made("horaemeta", "")
-    assert answer.variables == {
+def test_upstream_defaults_that_differ_from_the_collection_become_variables() -> None:
+    adoption = made("horaemeta", "")
+    assert adoption.variables == {
         "horaemeta_node_name": "horaemeta-host1",
         "horaemeta_data_dir": "/tmp/horaemeta",
         "horaemeta_default_cluster_node_count": 2,
     }
 
 
-def test_the_variables_make_the_same_file_again() -> None:
-    """The collection's own, read back: what it would write for these variables is what it was read from."""
+def test_adopting_a_generated_file_reproduces_the_same_file() -> None:
     variables = {
         "horaedb_http_port": 6440,
         "horaedb_data_dir": "/data/db",
@@ -211,15 +215,15 @@ def test_the_variables_make_the_same_file_again() -> None:
             "cluster_deployment": {"meta_client": {"lease": "4s"}},
         },
     }
-    for daemon, host, given in (
+    for daemon, host, host_vars in (
         ("horaedb", "db1", variables),
         ("horaemeta", "meta1", {"horaemeta_settings": {"lease-sec": 9, "log": {"level": "warn"}}}),
     ):
-        before = file_of(daemon, host, given)
-        answer = made(daemon, tomli_w.dumps(before))
-        assert file_of(daemon, host, answer.variables) == before
+        before = file_of(daemon, host, host_vars)
+        adoption = made(daemon, tomli_w.dumps(before))
+        assert file_of(daemon, host, adoption.variables) == before
         assert tomllib.loads(tomli_w.dumps(before)) == before
-        side = {"nodes": {host: answer.variables}} if daemon == "horaedb" else {"members": {host: answer.variables}}
+        side = {"nodes": {host: adoption.variables}} if daemon == "horaedb" else {"members": {host: adoption.variables}}
         assert [finding.rule for finding in judged(**side) if finding.rule.startswith(("settings.", "environment."))] == []
 
 
@@ -241,7 +245,7 @@ TOOLS = {
 
 @pytest.fixture
 def tools(tmp_path: pathlib.Path) -> dict[str, str]:
-    """PATH with a pgrep and a systemctl that know only what lies in STATE."""
+    """An environment with fakes of pgrep and systemctl that read their results from files in STATE."""
     folder = tmp_path / "bin"
     folder.mkdir()
     for name, text in TOOLS.items():
@@ -252,7 +256,7 @@ def tools(tmp_path: pathlib.Path) -> dict[str, str]:
 
 @pytest.fixture
 def process(tmp_path: pathlib.Path, tools: dict[str, str]) -> Iterator[None]:
-    """A process that looks like a data node of somebody."""
+    """A process that looks like a data node started by hand."""
     (tmp_path / "by hand.toml").write_text(DB)
     (tmp_path / "program").write_text('echo $$ > "$STATE/pid"\nread never\n')
     program = ["sh", str(tmp_path / "program"), "--config", str(tmp_path / "by hand.toml")]
@@ -267,51 +271,50 @@ def process(tmp_path: pathlib.Path, tools: dict[str, str]) -> Iterator[None]:
 
 
 def run(tools: dict[str, str], daemon: str = "horaedb", unit: str = "", config: str = "") -> InstalledDaemon:
-    done = subprocess.run(
+    result = subprocess.run(
         ["/bin/sh", "-c", script(daemon, unit, config)], env=tools, capture_output=True, text=True, timeout=30, check=False
     )
-    return parse(done.stdout)
+    return parse(result.stdout)
 
 
 @pytest.mark.usefixtures("process")
 def test_a_running_process_is_read(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
-    found = run(tools)
-    assert (found.config, found.text, found.hostname) == (str(tmp_path / "by hand.toml"), DB, "host1")
-    assert found.environment["ETCD_ADDRS"] == "192.0.2.1:2379"
-    assert found.user and found.command.startswith("sh /")
+    installed = run(tools)
+    assert (installed.config, installed.text, installed.hostname) == (str(tmp_path / "by hand.toml"), DB, "host1")
+    assert installed.environment["ETCD_ADDRS"] == "192.0.2.1:2379"
+    assert installed.user and installed.command.startswith("sh /")
 
 
-def test_a_unit_whose_process_does_not_run_is_read(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
+def test_the_unit_of_a_stopped_daemon_is_read(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
     (tmp_path / "meta.toml").write_text(META)
     (tmp_path / "more").write_text("# a comment\nHTTP_PORT='9090'\n")
     (tmp_path / "old.service").write_text(
         '[Service]\nUser=horae\nEnvironment="A=b c" LEASE_SEC=9\nEnvironmentFile=-%s\nLimitNOFILE=4096\n'
         "ExecStart=/usr/bin/horaemeta-server --config=%s\n" % (tmp_path / "more", tmp_path / "meta.toml")
     )
-    found = run(tools, "horaemeta", unit="old.service")
-    assert found.text == META
-    assert found.environment == {"A": "b c", "LEASE_SEC": "9", "HTTP_PORT": "9090"} and found.given == set(found.environment)
-    assert (found.user, found.limit_nofile, found.unit) == ("horae", "4096", "old.service")
+    installed = run(tools, "horaemeta", unit="old.service")
+    assert installed.text == META
+    assert installed.environment == {"A": "b c", "LEASE_SEC": "9", "HTTP_PORT": "9090"} and installed.given == set(installed.environment)
+    assert (installed.user, installed.limit_nofile, installed.unit) == ("horae", "4096", "old.service")
 
 
-def test_a_path_that_is_given_is_all_that_is_looked_at(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
+def test_an_explicit_config_path_is_read_without_a_unit_or_process(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
     (tmp_path / "it's.toml").write_text("a = 1")
-    found = run(tools, config=str(tmp_path / "it's.toml"))
-    assert (found.text, found.unit, found.environment) == ("a = 1", "", {})
+    installed = run(tools, config=str(tmp_path / "it's.toml"))
+    assert (installed.text, installed.unit, installed.environment) == ("a = 1", "", {})
 
 
-def test_nothing_is_there(tools: dict[str, str]) -> None:
-    found = run(tools, unit="none.service")
-    assert (found.text, found.config) == ("", "")
+def test_a_missing_unit_gives_an_empty_result(tools: dict[str, str]) -> None:
+    installed = run(tools, unit="none.service")
+    assert (installed.text, installed.config) == ("", "")
 
 
-def test_other_output_is_no_answer() -> None:
+def test_unexpected_output_raises_value_error() -> None:
     for output in ("", "sudo: a password is required\n", "hostname !!!"):
         with pytest.raises(ValueError):
             installed_daemon.parse(output)
 
 
-def test_what_a_shell_says_besides_is_no_harm() -> None:
-    """Breaks when a warning or a greeting keeps a daemon from being adopted."""
+def test_shell_warnings_and_greetings_are_ignored() -> None:
     noise = "sh: warning: setlocale: LC_ALL: cannot change locale (de_DE.UTF-8)\nGrüße von host1\n"
     assert installed_daemon.parse(noise + "hostname aG9zdDE=\n" + noise).hostname == "host1"

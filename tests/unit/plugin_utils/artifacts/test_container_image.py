@@ -1,4 +1,4 @@
-"""From an image's name, or an archive, to what an engine is told to run: always by a digest."""
+"""Resolving an image name or archive to the reference that an engine runs, which is always a digest."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def of(src: object, checksum: str | None = None) -> HostImage:
 
 
 def oci(path: Path, *tags: str) -> tuple[Path, list[str]]:
-    """An archive, and the ids of its images."""
+    """Create an OCI archive, and return its path and the IDs of its images."""
     layout = Layout(path / "layout")
     manifests = [layout.image([layer(member("usr/bin/horaedb-server", tag.encode()))], tag) for tag in tags]
     ids = [str(json.loads(layout.blob(manifest).read_text())["config"]["digest"]) for manifest in manifests]
@@ -38,7 +38,7 @@ def test_an_image_in_a_registry_is_run_by_its_digest() -> None:
     assert of("docker://registry.example.com:5000/h/horaedb-server:v2.1.0@" + DIGEST) == HostImage("registry.example.com:5000/h/horaedb-server@" + DIGEST)
 
 
-def test_a_tag_alone_is_refused_with_the_command_that_tells_the_digest() -> None:
+def test_a_tag_alone_is_refused_with_the_command_to_find_the_digest() -> None:
     with pytest.raises(Refused, match="has no digest.*skopeo inspect --format '{{.Digest}}' docker://apache/horaedb-server:v2.1.0"):
         of("docker://apache/horaedb-server:v2.1.0")
 
@@ -53,19 +53,18 @@ def test_a_tag_alone_is_refused_with_the_command_that_tells_the_digest() -> None
     ],
 )
 def test_a_name_always_has_its_registry(name: str, full: str) -> None:
-    """podman asks its configuration otherwise, which may differ from host to host."""
+    """Otherwise podman takes the registry from its configuration, which may differ between hosts."""
     assert qualified(name) == full
 
 
 @pytest.mark.parametrize("src", ["build/horaedb-server", "https://example.com/horaedb-server", "", ["docker://a/b@" + DIGEST]])
-def test_what_is_no_image_is_refused(src: object) -> None:
+def test_a_source_that_is_not_an_image_is_refused(src: object) -> None:
     with pytest.raises(Refused, match="podman runs images, but .* isn't an image"):
         of(src)
 
 
 @pytest.mark.parametrize("src", ["https://me:canary@example.com/db?token=canary", ["https://me:canary@example.com/db", "/x"]])
-def test_what_is_no_image_is_named_without_its_password(src: object) -> None:
-    """Breaks when a refusal shows a login."""
+def test_a_refused_source_is_shown_without_its_password(src: object) -> None:
     with pytest.raises(Refused, match="but https://example.com/db.* isn't an image") as caught:
         of(src)
     assert "canary" not in str(caught.value)
@@ -77,7 +76,7 @@ def test_a_checksum_besides_a_digest_is_refused() -> None:
 
 
 @pytest.mark.parametrize(("transport", "make"), [("oci-archive", oci), ("docker-archive", docker_archive)])
-def test_an_image_out_of_an_archive_is_run_by_its_id(tmp_path: Path, transport: str, make: object) -> None:
+def test_an_image_from_an_archive_is_run_by_its_id(tmp_path: Path, transport: str, make: object) -> None:
     path, (first, second) = make(tmp_path, "v1", "v2")  # type: ignore[operator]
     assert of("%s:%s:v1" % (transport, path)) == HostImage(first, path)
     assert of("%s:%s:v2" % (transport, path)) == HostImage(second, path)
@@ -86,20 +85,20 @@ def test_an_image_out_of_an_archive_is_run_by_its_id(tmp_path: Path, transport: 
             of("%s:%s%s" % (transport, path, tag))
 
 
-def test_an_image_for_several_architectures_in_an_archive(tmp_path: Path) -> None:
-    """Breaks when what docker buildx and `skopeo copy --all` write is refused, or a host gets the image of another processor."""
+def test_a_multi_architecture_archive_gives_the_image_for_the_host(tmp_path: Path) -> None:
+    """docker buildx and `skopeo copy --all` write such archives."""
     layout = Layout(tmp_path / "layout")
     digest = layout.index({"amd64": [layer(member("a"))], "arm64": [layer(member("b"))]}, "v1")
     manifests = [json.loads(layout.blob(entry["digest"]).read_text()) for entry in json.loads(layout.blob(digest).read_text())["manifests"]]
     image = {"engine": "podman", "src": "oci-archive:%s:v1" % layout.archive(tmp_path / "oci.tar")}
-    found = [host_image(image, str, architecture).reference for architecture in ("amd64", "arm64")]
-    assert found == [manifest["config"]["digest"] for manifest in manifests]
+    references = [host_image(image, str, architecture).reference for architecture in ("amd64", "arm64")]
+    assert references == [manifest["config"]["digest"] for manifest in manifests]
     with pytest.raises(Refused, match="no image for linux/riscv64, only for linux/amd64, linux/arm64"):
         host_image(image, str, "riscv64")
 
 
-def test_an_image_beside_what_was_attested_of_it(tmp_path: Path) -> None:
-    """Breaks when the archive of an ordinary `docker buildx build` is refused: an index of one image, and an entry that is none."""
+def test_an_attestation_entry_in_the_index_is_ignored(tmp_path: Path) -> None:
+    """An ordinary `docker buildx build` writes an index with one image and one entry that isn't an image."""
     layout = Layout(tmp_path / "layout")
     inner = json.loads(layout.blob(layout.index({"amd64": [layer(member("a"))]})).read_text())
     [entry] = inner["manifests"]
@@ -112,18 +111,18 @@ def test_an_image_beside_what_was_attested_of_it(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("tag", ["v1", "v2"])
-def test_docker_gets_an_archive_that_it_can_load_with_the_name_to_run(tmp_path: Path, tag: str) -> None:
-    """Breaks when the image of an OCI archive can't be loaded, or has another name in the unit than in the archive."""
-    shared, own = layer(member("a")), layer(member("b", tag.encode()))
+def test_docker_gets_a_loadable_archive_tagged_with_the_name_to_run(tmp_path: Path, tag: str) -> None:
+    """docker must be able to load the image of an OCI archive, under the name that the unit uses."""
+    shared, tag_layer = layer(member("a")), layer(member("b", tag.encode()))
     layout = Layout(tmp_path / "layout")
-    manifests = {name: json.loads(layout.blob(layout.image([shared, own, shared], name)).read_text()) for name in ("v1", "v2")}
+    manifests = {name: json.loads(layout.blob(layout.image([shared, tag_layer, shared], name)).read_text()) for name in ("v1", "v2")}
     image = host_image({"engine": "docker", "src": "oci-archive:%s:%s" % (layout.archive(tmp_path / "oci.tar"), tag)}, str, "amd64")
     with tarfile.open(image.loadable()) as archive:
-        [listed] = json.load(archive.extractfile("manifest.json") or io.BytesIO())
+        [archive_manifest] = json.load(archive.extractfile("manifest.json") or io.BytesIO())
         contents = {name: digest_of((archive.extractfile(name) or io.BytesIO()).read()) for name in archive.getnames()}
-    assert listed["RepoTags"] == [image.reference]
-    assert [contents[listed["Config"]]] == [manifests[tag]["config"]["digest"]] == ["sha256:" + image.reference[-64:]]
-    assert [contents[name] for name in listed["Layers"]] == [digest_of(content) for content in (shared, own, shared)]
+    assert archive_manifest["RepoTags"] == [image.reference]
+    assert [contents[archive_manifest["Config"]]] == [manifests[tag]["config"]["digest"]] == ["sha256:" + image.reference[-64:]]
+    assert [contents[name] for name in archive_manifest["Layers"]] == [digest_of(content) for content in (shared, tag_layer, shared)]
     assert len(contents) == 4
 
 
@@ -132,7 +131,7 @@ def test_podman_gets_the_archive_itself(tmp_path: Path) -> None:
     assert of("oci-archive:%s" % path).loadable() == path
 
 
-def test_the_id_is_that_of_the_content_and_not_of_its_name(tmp_path: Path) -> None:
+def test_the_image_id_comes_from_the_content_not_the_file_name(tmp_path: Path) -> None:
     path, (real,) = docker_archive(tmp_path, "v1", lie=True)
     assert of("docker-archive:%s" % path).reference == real
 
@@ -145,14 +144,14 @@ def test_a_compressed_archive_is_read(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("content", [b"", b"no archive", gzip.compress(b"x" * 10000, mtime=0)[:50]], ids=["empty", "text", "cut off"])
-def test_what_is_no_archive_is_said(tmp_path: Path, content: bytes) -> None:
+def test_a_file_that_is_not_an_archive_is_refused(tmp_path: Path, content: bytes) -> None:
     path = tmp_path / "broken.tar"
     path.write_bytes(content)
     with pytest.raises(Refused, match="is not the archive of one image"):
         of("docker-archive:%s" % path)
 
 
-def test_an_archive_of_the_other_kind_is_said(tmp_path: Path) -> None:
+def test_a_docker_archive_given_as_an_oci_archive_is_refused(tmp_path: Path) -> None:
     path, _ids = docker_archive(tmp_path, "v1")
     with pytest.raises(Refused, match="index.json is missing in it"):
         of("oci-archive:%s" % path)
@@ -164,7 +163,7 @@ def test_an_archive_with_another_checksum_is_refused(tmp_path: Path) -> None:
         of("docker-archive:%s" % path, DIGEST)
 
 
-def test_podman_comes_with_the_runtime_that_it_needs_here() -> None:
+def test_podman_is_installed_with_crun_and_unknown_engines_are_refused() -> None:
     assert [package["name"] for package in packages_of("podman")] == ["podman", "crun"]
     with pytest.raises(Refused, match="there are: docker, podman"):
         packages_of("rkt")

@@ -1,4 +1,4 @@
-"""One program out of an image: what a container would see there, and nothing that isn't of its digest."""
+"""Extracting a program from an image: the result is the file that a container would see, verified against the digests."""
 
 from __future__ import annotations
 
@@ -56,8 +56,7 @@ def program(layout: Layout, path: str = PATH, tag: str = "", digest: str = "", a
         pytest.param([[symlink("usr/bin", "../bin")], [member("bin/horaedb-server", b"real")]], b"real", id="a link into an upper layer"),
     ],
 )
-def test_what_a_container_would_see(layout: Layout, layers: Any, content: bytes) -> None:
-    """Breaks when whiteouts, links or the order of the layers are taken for something else than what they are."""
+def test_extraction_respects_layer_order_whiteouts_and_links(layout: Layout, layers: Any, content: bytes) -> None:
     layout.image([layer(*members, compress=number % 2 == 0) for number, members in enumerate(layers)])
     assert program(layout) == content
 
@@ -78,14 +77,13 @@ def test_what_a_container_would_see(layout: Layout, layers: Any, content: bytes)
         pytest.param([[member("usr/bin/horaedb-server", b"x", mode=0o644)]], r"can't be executed \(mode 0644\)", id="not executable"),
     ],
 )
-def test_no_such_program(layout: Layout, layers: Any, words: str) -> None:
+def test_a_missing_or_unusable_program_is_refused(layout: Layout, layers: Any, words: str) -> None:
     layout.image([layer(*members) for members in layers])
     with pytest.raises(Refused, match=words):
         program(layout)
 
 
-def test_the_image_for_the_architecture(layout: Layout) -> None:
-    """Breaks when a host gets the program of another processor."""
+def test_the_image_for_the_host_architecture_is_chosen(layout: Layout) -> None:
     digest = layout.index({"amd64": [layer(OLD)], "arm64": [layer(NEW)]})
     assert (program(layout), program(layout, architecture="arm64")) == (b"old", b"new")
     assert program(layout, digest=digest, architecture="arm64") == b"new"
@@ -93,13 +91,13 @@ def test_the_image_for_the_architecture(layout: Layout) -> None:
         program(layout, architecture="s390x")
 
 
-def test_an_image_for_another_architecture(layout: Layout) -> None:
+def test_an_image_for_another_architecture_is_refused(layout: Layout) -> None:
     layout.image([layer(OLD)], architecture="arm64")
     with pytest.raises(Refused, match="built for arm64 instead of amd64"):
         program(layout)
 
 
-def test_one_of_several_images(layout: Layout) -> None:
+def test_one_of_several_images_is_chosen_by_tag_or_digest(layout: Layout) -> None:
     first, second = layout.image([layer(OLD)], "v1"), layout.image([layer(NEW)], "example.com/db:v2")
     assert (program(layout, tag="v1"), program(layout, tag="v2")) == (b"old", b"new")
     assert (program(layout, digest=first), program(layout, digest=second)) == (b"old", b"new")
@@ -110,7 +108,7 @@ def test_one_of_several_images(layout: Layout) -> None:
         program(layout, digest="sha256:" + "0" * 64)
 
 
-def test_an_image_in_an_index_by_its_own_digest(layout: Layout) -> None:
+def test_an_image_in_an_index_is_found_by_its_own_digest(layout: Layout) -> None:
     layout.index({"amd64": [layer(OLD)], "arm64": [layer(NEW)]})
     index = json.loads(layout.blob(layout.top[0]["digest"]).read_text())
     assert program(layout, digest=index["manifests"][0]["digest"]) == b"old"
@@ -118,8 +116,8 @@ def test_an_image_in_an_index_by_its_own_digest(layout: Layout) -> None:
 
 @pytest.mark.parametrize("damage", ["truncated", "changed", "missing"])
 @pytest.mark.parametrize("which", ["manifest", "config", "layer"])
-def test_a_damaged_blob(layout: Layout, damage: str, which: str) -> None:
-    """Breaks when any part of an image is believed without its digest."""
+def test_a_damaged_or_missing_blob_is_refused(layout: Layout, damage: str, which: str) -> None:
+    """Every part of an image must be verified against its digest."""
     # A second layer, so that the damaged one isn't the one with the program.
     digest = layout.image([layer(member("etc/x", b"x" * 5000)), layer(OLD)])
     manifest = json.loads(layout.blob(digest).read_text())
@@ -146,7 +144,7 @@ def test_a_damaged_blob(layout: Layout, damage: str, which: str) -> None:
         (layer(OLD)[: len(layer(OLD)) // 2], "can't be unpacked"),
     ],
 )
-def test_a_layer_that_is_what_it_was_made_as_but_no_archive(
+def test_an_unreadable_layer_with_a_correct_digest_is_refused(
     layout: Layout, content: bytes, words: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(oci.gzip, "decompress", lambda given: given)
@@ -158,13 +156,13 @@ def test_a_layer_that_is_what_it_was_made_as_but_no_archive(
 @pytest.mark.parametrize(
     "text", ["{}", "[]", '{"manifests": [1]}', '{"manifests": [{"digest": "md5:1"}]}', "no json", '{"manifests": [{}]}']
 )
-def test_an_index_that_is_none(layout: Layout, text: str) -> None:
+def test_an_invalid_index_is_refused(layout: Layout, text: str) -> None:
     (layout.path / "index.json").write_text(text)
     with pytest.raises(Refused, match="not JSON|isn't one|names a blob|none of its 0"):
         program(layout)
 
 
-def test_an_archive(layout: Layout, tmp_path: pathlib.Path) -> None:
+def test_an_oci_archive_is_read_unless_it_is_truncated(layout: Layout, tmp_path: pathlib.Path) -> None:
     layout.image([layer(OLD)])
     path, out = layout.archive(tmp_path / "image.tar"), io.BytesIO()
     with archive_files(path) as files:
@@ -176,7 +174,7 @@ def test_an_archive(layout: Layout, tmp_path: pathlib.Path) -> None:
 
 
 def saved(path: pathlib.Path, diff_id: str, architecture: str = "amd64") -> pathlib.Path:
-    """As `docker save` of old writes it: the second layer is a link to the first."""
+    """Write an archive in the old format of `docker save`. The second layer is a link to the first."""
     config = {"architecture": architecture, "rootfs": {"diff_ids": [diff_id, diff_id]}}
     content = layer(OLD, compress=False)
     images = [{"Config": "c.json", "RepoTags": ["example.com/db:v1"], "Layers": ["a/layer.tar", "b/layer.tar"]}]
@@ -189,15 +187,15 @@ def saved(path: pathlib.Path, diff_id: str, architecture: str = "amd64") -> path
     return path
 
 
-def test_what_docker_saves(tmp_path: pathlib.Path) -> None:
-    right = oci.digest_of(layer(OLD, compress=False))
+def test_a_docker_save_archive_is_read_and_verified(tmp_path: pathlib.Path) -> None:
+    correct_id = oci.digest_of(layer(OLD, compress=False))
     for tag, digest, diff_id, architecture, words in (
-        ("", "", right, "amd64", ""),
-        ("v1", "", right, "amd64", ""),
-        ("v2", "", right, "amd64", "0 of its 1 images match. It contains: example.com/db:v1"),
-        ("", right, right, "amd64", "has no digest"),
+        ("", "", correct_id, "amd64", ""),
+        ("v1", "", correct_id, "amd64", ""),
+        ("v2", "", correct_id, "amd64", "0 of its 1 images match. It contains: example.com/db:v1"),
+        ("", correct_id, correct_id, "amd64", "has no digest"),
         ("", "", "sha256:" + "0" * 64, "amd64", "is damaged"),
-        ("", "", right, "arm64", "built for arm64"),
+        ("", "", correct_id, "arm64", "built for arm64"),
     ):
         out = io.BytesIO()
         with archive_files(saved(tmp_path / "image.tar", diff_id, architecture)) as files:
@@ -209,7 +207,7 @@ def test_what_docker_saves(tmp_path: pathlib.Path) -> None:
                 assert out.getvalue() == b"old"
 
 
-def test_an_archive_of_something_else(tmp_path: pathlib.Path) -> None:
+def test_an_archive_without_an_image_is_refused(tmp_path: pathlib.Path) -> None:
     with tarfile.open(tmp_path / "x.tar", "w"):
         pass
     with pytest.raises(Refused, match="it isn't an image"), archive_files(tmp_path / "x.tar") as files:

@@ -1,4 +1,4 @@
-"""Images as sources: pulled once, kept by their digest, and nothing kept of what was not whole."""
+"""Images as program sources: they are pulled once and cached by digest, and incomplete pulls leave nothing in the cache."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ TAG = "docker://registry.example.com:5000/db:v1"
 
 
 class Client:
-    """Stands for skopeo. `layout` is what the registry has; `said` fails instead."""
+    """A fake skopeo. `layout` is the registry's content. If `said` is set, every call fails with that message."""
 
     def __init__(self, layout: Layout) -> None:
         self.layout = layout
@@ -70,9 +70,9 @@ def on_path(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def layout(tmp_path: pathlib.Path) -> Layout:
-    made = Layout(tmp_path / "layout")
-    made.image([layer(member(PATH, CONTENT))])
-    return made
+    image_layout = Layout(tmp_path / "layout")
+    image_layout.image([layer(member(PATH, CONTENT))])
+    return image_layout
 
 
 @pytest.fixture
@@ -93,8 +93,8 @@ def image(
     return ImageProgram(reference, PATH, expected, cache, Skopeo(registry or Registry(), "amd64", client), run)
 
 
-def test_a_tag_is_asked_for_and_pulled_once_in_a_run(client: Client, cache: pathlib.Path) -> None:
-    """Breaks when each host pulls for itself, or two hosts of a run get what a tag means at two times."""
+def test_a_tag_is_resolved_and_pulled_once_per_run(client: Client, cache: pathlib.Path) -> None:
+    """All hosts of a run must get the same image, even if the tag moves during the run."""
     digest = client.layout.top[0]["digest"]
     for _host in range(3):
         source = image(client, cache)
@@ -108,7 +108,7 @@ def test_a_tag_is_asked_for_and_pulled_once_in_a_run(client: Client, cache: path
     assert client.verbs() == ["inspect", "copy", "inspect"], "the same image isn't pulled again"
 
 
-def test_with_a_digest_a_second_run_asks_nobody(client: Client, cache: pathlib.Path) -> None:
+def test_with_a_digest_a_second_run_does_not_contact_the_registry(client: Client, cache: pathlib.Path) -> None:
     text = TAG + "@" + client.layout.top[0]["digest"]
     assert image(client, cache, text).local().read_bytes() == CONTENT
     client.said = "down"
@@ -117,17 +117,17 @@ def test_with_a_digest_a_second_run_asks_nobody(client: Client, cache: pathlib.P
     assert image(client, cache, text).remarks() == [] and client.verbs() == ["copy"]
 
 
-def test_hosts_at_once_pull_once(client: Client, cache: pathlib.Path) -> None:
-    found: list[bytes] = []
-    threads = [threading.Thread(target=lambda: found.append(image(client, cache).local().read_bytes())) for _ in range(5)]
+def test_concurrent_hosts_share_one_pull(client: Client, cache: pathlib.Path) -> None:
+    contents: list[bytes] = []
+    threads = [threading.Thread(target=lambda: contents.append(image(client, cache).local().read_bytes())) for _ in range(5)]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join(20)
-    assert found == [CONTENT] * 5 and client.verbs() == ["inspect", "copy"]
+    assert contents == [CONTENT] * 5 and client.verbs() == ["inspect", "copy"]
 
 
-def test_with_a_checksum_nothing_is_pulled_to_know_it(client: Client, cache: pathlib.Path) -> None:
+def test_a_checksum_is_returned_without_a_pull_and_verified_on_pull(client: Client, cache: pathlib.Path) -> None:
     assert image(client, cache, expected=SHA256).sha256() == SHA256 and client.calls == []
     with pytest.raises(Refused, match="sha256:%s.*%s.*%s.*sha256:%s" % ("0" * 64, PATH, TAG, SHA256)):
         image(client, cache, expected="0" * 64).local()
@@ -135,14 +135,14 @@ def test_with_a_checksum_nothing_is_pulled_to_know_it(client: Client, cache: pat
         image(client, cache, expected="0" * 64).local()
 
 
-def test_what_is_spoilt_or_lost_is_pulled_again(client: Client, cache: pathlib.Path) -> None:
+def test_a_corrupt_or_deleted_cache_file_is_pulled_again(client: Client, cache: pathlib.Path) -> None:
     image(client, cache).local().write_bytes(b"spoilt")
     assert image(client, cache).local().read_bytes() == CONTENT
     image(client, cache).local().unlink()
     assert image(client, cache).local().read_bytes() == CONTENT
 
 
-def test_what_a_killed_run_has_left_is_in_nobodys_way(client: Client, cache: pathlib.Path) -> None:
+def test_a_partial_pull_of_a_killed_run_is_cleaned_up(client: Client, cache: pathlib.Path) -> None:
     note = image(client, cache)._note()
     (note.with_suffix(".part") / "blobs").mkdir(parents=True)
     assert image(client, cache).local().read_bytes() == CONTENT
@@ -150,8 +150,8 @@ def test_what_a_killed_run_has_left_is_in_nobodys_way(client: Client, cache: pat
 
 
 @pytest.mark.parametrize("damage", [lambda blob: blob.write_bytes(blob.read_bytes()[:-5]), lambda blob: blob.unlink()])
-def test_a_damaged_image_leaves_nothing(client: Client, cache: pathlib.Path, damage: Any) -> None:
-    """Breaks when a part of a program is kept, and found by the next run."""
+def test_a_damaged_image_leaves_nothing_in_the_cache(client: Client, cache: pathlib.Path, damage: Any) -> None:
+    """Otherwise the next run could find an incomplete program."""
     manifest = json.loads(client.layout.blob(client.layout.top[0]["digest"]).read_text())
     damage(client.layout.blob(manifest["layers"][0]["digest"]))
     with pytest.raises(Refused, match=r"^%s: (layer )?sha256:\w+ is (damaged|missing)" % TAG):
@@ -161,7 +161,7 @@ def test_a_damaged_image_leaves_nothing(client: Client, cache: pathlib.Path, dam
 
 
 @pytest.mark.parametrize("pinned", [False, True])
-def test_a_registry_that_is_down_leaves_nothing(client: Client, cache: pathlib.Path, pinned: bool) -> None:
+def test_a_registry_outage_is_reported_and_a_later_pull_works(client: Client, cache: pathlib.Path, pinned: bool) -> None:
     client.said = (
         'time="x" level=fatal msg="Get \\"https://registry.example.com/v2/\\": dial tcp 192.0.2.1:443: connect: connection refused"'
     )
@@ -171,8 +171,8 @@ def test_a_registry_that_is_down_leaves_nothing(client: Client, cache: pathlib.P
     assert image(client, cache).local().read_bytes() == CONTENT
 
 
-def test_a_login_is_seen_by_skopeo_alone(client: Client, cache: pathlib.Path) -> None:
-    """Breaks when a password is on a command line, in a file that others can read, in one that stays, or in a repr."""
+def test_only_skopeo_sees_the_registry_login(client: Client, cache: pathlib.Path) -> None:
+    """The password must not appear on a command line, in a repr, or in a file that others can read or that outlives the call."""
     source = image(client, cache, registry=Registry("me", "canary"))
     source.local()
     auth = base64.b64encode(b"me:canary").decode()
@@ -186,11 +186,11 @@ def test_a_login_is_seen_by_skopeo_alone(client: Client, cache: pathlib.Path) ->
     assert "canary" not in str(caught.value)
 
 
-def test_how_skopeo_is_called(client: Client, cache: pathlib.Path) -> None:
+def test_skopeo_gets_the_platform_and_tls_options(client: Client, cache: pathlib.Path) -> None:
     image(client, cache, registry=Registry(tls_verify=False)).local()
-    ask, pull = client.calls
-    assert ask == ["--override-os=linux", "--override-arch=amd64", "inspect", "--raw", "--tls-verify=false", TAG]
-    assert pull[:6] == [
+    inspect_call, copy_call = client.calls
+    assert inspect_call == ["--override-os=linux", "--override-arch=amd64", "inspect", "--raw", "--tls-verify=false", TAG]
+    assert copy_call[:6] == [
         "--override-os=linux",
         "--override-arch=amd64",
         "copy",
@@ -203,13 +203,13 @@ def test_how_skopeo_is_called(client: Client, cache: pathlib.Path) -> None:
     assert "--tls-verify=true" in client.calls[0] and client.authfiles == []
 
 
-def test_without_skopeo_it_is_said_what_to_install(client: Client, cache: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_skopeo_gets_an_installation_hint(client: Client, cache: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(skopeo.shutil, "which", lambda _name: None)
     with pytest.raises(Refused, match="apt-get install skopeo.*oci-archive:/path"):
         image(client, cache).local()
 
 
-def test_a_registry_that_hangs(cache: pathlib.Path) -> None:
+def test_a_registry_timeout_is_reported(cache: pathlib.Path) -> None:
     def hang(command: Sequence[str], timeout: float, **_more: Any) -> Any:
         raise subprocess.TimeoutExpired(command, timeout)
 
@@ -229,7 +229,7 @@ def test_a_registry_that_hangs(cache: pathlib.Path) -> None:
         ("", "skopeo printed nothing"),
     ],
 )
-def test_what_skopeo_says_is_explained(said: str, words: str) -> None:
+def test_skopeo_errors_are_explained(said: str, words: str) -> None:
     assert words in meaning(said)
 
 
@@ -242,7 +242,7 @@ def test_what_skopeo_says_is_explained(said: str, words: str) -> None:
         ("docker://db:v", "docker.io"),
     ],
 )
-def test_logins_are_filed_by_registry(text: str, host: str) -> None:
+def test_the_registry_host_is_derived_from_the_image_name(text: str, host: str) -> None:
     reference = image_reference(text)
     assert reference and host_of(reference) == host
 
@@ -278,7 +278,7 @@ def test_a_changed_archive_is_read_again(layout: Layout, tmp_path: pathlib.Path,
     assert named("oci-archive:%s" % path).local().read_bytes() == b"another"
 
 
-def test_switches_that_are_none() -> None:
+def test_fetch_switches_accept_boolean_strings_and_refuse_other_values() -> None:
     with pytest.raises(Refused, match="horaedb_cluster_registry_tls_verify is neither true nor false"):
         fetching_of({**FETCHING, "horaedb_cluster_registry_tls_verify": "perhaps"})
     fetching = fetching_of({**FETCHING, "horaedb_cluster_registry_tls_verify": "no", "horaedb_cluster_unchecked_downloads": "true"})

@@ -1,4 +1,4 @@
-"""How images are written."""
+"""The syntax of image references."""
 
 from __future__ import annotations
 
@@ -31,15 +31,15 @@ DIGEST = "sha256:" + "0a" * 32
         ("docker-archive:db.tar", ("docker-archive", "db.tar", "", ""), "docker-archive:db.tar"),
     ],
 )
-def test_references(text: str, parts: tuple[str, ...], exact: str) -> None:
-    """Breaks when a registry's port is taken for a tag, or a client is handed both a tag and a digest."""
+def test_a_reference_is_split_into_transport_name_tag_and_digest(text: str, parts: tuple[str, ...], exact: str) -> None:
+    """A registry's port must not be mistaken for a tag, and a client must never get both a tag and a digest."""
     reference = image_reference(text)
     assert reference == ImageReference(*parts)
     assert (str(reference), reference.exact(), reference.archive) == (text, exact, not text.startswith("docker://"))
 
 
 @pytest.mark.parametrize("text", ["artifacts/horaedb-server", "/opt/x", "https://example.com/docker://x", "dockerfile", ""])
-def test_other_things_are_no_images(text: str) -> None:
+def test_paths_and_urls_are_not_image_references(text: str) -> None:
     assert image_reference(text) is None
 
 
@@ -57,14 +57,13 @@ def test_other_things_are_no_images(text: str) -> None:
         ("oci-archive:x/", "names no file"),
     ],
 )
-def test_wrong_references(text: str, words: str) -> None:
+def test_invalid_references_are_refused(text: str, words: str) -> None:
     with pytest.raises(Refused, match=words):
         image_reference(text)
 
 
 @pytest.mark.parametrize("rest", ["a:v1", "a@" + DIGEST, "a:v1@" + DIGEST, "a:@" + DIGEST])
-def test_a_password_in_a_reference_is_not_repeated(rest: str) -> None:
-    """Breaks when a login in front of a registry's name gets into a refusal, whatever stands behind the name."""
+def test_a_password_in_a_reference_is_not_shown_in_the_error(rest: str) -> None:
     with pytest.raises(Refused, match="horaedb_cluster_registry_password") as caught:
         image_reference("docker://me:canary@registry.example.com/" + rest)
     assert "canary" not in str(caught.value)

@@ -1,4 +1,4 @@
-"""What is taken for a daemon's program, by its first bytes and by a word that only one of the two has."""
+"""Recognizing a daemon's program by its first bytes and by a string that only one of the two daemons contains."""
 
 from __future__ import annotations
 
@@ -54,11 +54,11 @@ def file(folder: pathlib.Path, content: bytes) -> pathlib.Path:
         (b"#!/usr/bin/python3\nPK\x03\x04", ""),
     ],
 )
-def test_what_a_file_is_instead_of_a_program(tmp_path: pathlib.Path, content: bytes, what: str) -> None:
+def test_a_file_that_is_not_a_program_is_described_by_type(tmp_path: pathlib.Path, content: bytes, what: str) -> None:
     assert no_program(file(tmp_path, content)) == what
 
 
-def test_a_program_of_this_machine_is_one() -> None:
+def test_the_python_binary_is_accepted_and_bin_true_is_too_small() -> None:
     assert no_program(pathlib.Path(sys.executable)) == ""
     assert no_program(pathlib.Path("/bin/true")).startswith("a program of ")
 
@@ -70,14 +70,14 @@ def test_a_program_of_this_machine_is_one() -> None:
         (DB, "horaedb", ""),
         (META, "horaedb", "horaemeta"),
         (DB, "horaemeta", "horaedb"),
-        # One that is packed, or of another version, tells nothing.
+        # A packed program, or a program of another version, can't be identified.
         (ELF + b"..", "horaedb", ""),
         (META + DB, "horaedb", ""),
         (b"#!/bin/sh\nDEFAULT_CLUSTER_NODE_COUNT=3 exec real", "horaedb", ""),
         (b"", "horaedb", ""),
     ],
 )
-def test_the_other_daemons_program_is_known(tmp_path: pathlib.Path, content: bytes, daemon: str, other: str) -> None:
+def test_the_program_of_the_other_daemon_is_recognized(tmp_path: pathlib.Path, content: bytes, daemon: str, other: str) -> None:
     assert other_daemon(file(tmp_path, content), daemon) == other
 
 
@@ -87,7 +87,7 @@ def test_the_other_daemons_program_is_known(tmp_path: pathlib.Path, content: byt
         (elf(62), "x86_64", ""),
         (elf(62), "aarch64", "x86_64"),
         (elf(183), "x86_64", "aarch64"),
-        # A kernel of 64 bits runs programs of 32, and a name that isn't known says nothing.
+        # A 64-bit kernel runs 32-bit programs, and an unknown machine name allows no conclusion.
         (elf(3), "x86_64", ""),
         (elf(62), "i686", ""),
         (elf(62), "", ""),
@@ -95,16 +95,16 @@ def test_the_other_daemons_program_is_known(tmp_path: pathlib.Path, content: byt
         (ELF, "aarch64", ""),
     ],
 )
-def test_a_program_of_another_architecture_is_known(tmp_path: pathlib.Path, content: bytes, machine: str, built: str) -> None:
+def test_a_program_for_another_architecture_is_recognized(tmp_path: pathlib.Path, content: bytes, machine: str, built: str) -> None:
     assert foreign_architecture(file(tmp_path, content), machine) == built
 
 
-def test_this_machine_runs_its_own_programs() -> None:
+def test_a_local_program_matches_the_local_architecture() -> None:
     assert foreign_architecture(pathlib.Path(sys.executable), os.uname().machine) == ""
 
 
 def needs(*versions: str) -> bytes:
-    """An ELF program of two sections: its names of versions, and the table that says they are needed."""
+    """Build an ELF program with two sections: the version names, and the table of required versions."""
     names = b"\0".join([b"libc.so.6", *(version.encode() for version in versions), b""])
     head = ELF + b"\x02\x01" + bytes(34) + (64).to_bytes(8, "little") + bytes(10) + (64).to_bytes(2, "little") + (2).to_bytes(2, "little") + bytes(2)
     sections = b"".join(
@@ -124,11 +124,11 @@ def needs(*versions: str) -> bytes:
         (b"#!/usr/bin/python3 # GLIBC_2.34", ()),
     ],
 )
-def test_the_c_library_that_a_program_needs_is_known(tmp_path: pathlib.Path, content: bytes, version: tuple[int, ...]) -> None:
-    """Breaks when a program that is too new for a host is found out only there."""
+def test_the_required_glibc_version_is_read_from_the_program(tmp_path: pathlib.Path, content: bytes, version: tuple[int, ...]) -> None:
+    """A program that is too new for a host must be detected before it gets to that host."""
     assert needed_glibc(file(tmp_path, content)) == version
 
 
-def test_this_machine_has_what_its_own_programs_need() -> None:
-    has = tuple(int(part) for part in os.confstr("CS_GNU_LIBC_VERSION").split()[1].split("."))  # type: ignore[union-attr]
-    assert (2, 2) <= needed_glibc(pathlib.Path("/bin/sh").resolve()) <= has
+def test_a_local_program_needs_at_most_the_local_glibc() -> None:
+    local_glibc = tuple(int(part) for part in os.confstr("CS_GNU_LIBC_VERSION").split()[1].split("."))  # type: ignore[union-attr]
+    assert (2, 2) <= needed_glibc(pathlib.Path("/bin/sh").resolve()) <= local_glibc

@@ -1,4 +1,4 @@
-"""From a reference to a file on the controller."""
+"""Resolving a path or URL to a file on the controller."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_a_file_is_hashed_once_and_again_when_it_changes(tmp_path: pathlib.Path)
     path = tmp_path / "program"
     path.write_bytes(CONTENT)
     assert reference(src=str(path), cache=tmp_path / "c").sha256() == SHA256
-    # A wrong note shows that the second answer comes from it.
+    # A fake digest in the cache proves that the second result comes from the cache.
     note = next(p for p in (tmp_path / "c" / "digests").iterdir() if not p.name.endswith(".lock"))
     note.write_text("remembered")
     assert digest_of(path, tmp_path / "c") == "remembered"
@@ -66,12 +66,12 @@ def test_a_file_is_hashed_once_and_again_when_it_changes(tmp_path: pathlib.Path)
 
 
 def test_a_url_is_fetched_once_and_only_when_it_is_needed(tmp_path: pathlib.Path, server: str) -> None:
-    wanted = {"url": server + "/program", "sha256": SHA256, "cache": tmp_path / "c"}
-    assert reference(**wanted).sha256() == SHA256 and Handler.asked == []
-    assert reference(**wanted).local().read_bytes() == CONTENT
-    reference(**wanted).local().write_bytes(b"spoilt")
-    assert reference(**wanted).local().read_bytes() == CONTENT, "a spoilt copy is fetched again"
-    threads = [threading.Thread(target=reference(**wanted).local) for _ in range(4)]
+    options = {"url": server + "/program", "sha256": SHA256, "cache": tmp_path / "c"}
+    assert reference(**options).sha256() == SHA256 and Handler.asked == []
+    assert reference(**options).local().read_bytes() == CONTENT
+    reference(**options).local().write_bytes(b"spoilt")
+    assert reference(**options).local().read_bytes() == CONTENT, "a spoilt copy is fetched again"
+    threads = [threading.Thread(target=reference(**options).local) for _ in range(4)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -93,7 +93,7 @@ def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
         ("/program", "sha256:" + SHA256),
     ],
 )
-def test_a_bad_download_is_told_and_leaves_nothing(tmp_path: pathlib.Path, server: str, path: str, words: str) -> None:
+def test_a_bad_download_is_reported_and_leaves_no_file(tmp_path: pathlib.Path, server: str, path: str, words: str) -> None:
     with pytest.raises(Refused, match=words):
         reference(url=server + path, sha256="0" * 64, cache=tmp_path / "c").local()
     assert [p.name for p in (tmp_path / "c" / "artifacts").iterdir()] == ["0" * 64 + ".lock"]
@@ -103,14 +103,14 @@ def mirrors(tmp_path: pathlib.Path, *urls: str) -> Mirrors:
     return Mirrors([Download(url, SHA256, tmp_path / "c", open_url) for url in urls])
 
 
-def test_mirrors_are_tried_in_their_order_and_what_failed_is_told(tmp_path: pathlib.Path, server: str) -> None:
-    """Breaks when a mirror with another file stops the search, or is passed over in silence."""
+def test_mirrors_are_tried_in_order_and_failures_are_reported(tmp_path: pathlib.Path, server: str) -> None:
+    """A mirror with the wrong file must not stop the search, and must not be skipped silently."""
     (tmp_path / "www" / "other").write_bytes(b"another program")
-    tried = mirrors(
+    source = mirrors(
         tmp_path, server + "/missing", server + "/cut", server + "/other", "http://127.0.0.1:1/x", server + "/program", server + "/never"
     )
-    assert tried.sha256() == SHA256 and Handler.asked == []
-    assert tried.local().read_bytes() == CONTENT
+    assert source.sha256() == SHA256 and Handler.asked == []
+    assert source.local().read_bytes() == CONTENT
     assert Handler.asked == ["/missing", "/cut", "/other", "/program"]
     words = (
         "/missing answers 404",
@@ -118,17 +118,17 @@ def test_mirrors_are_tried_in_their_order_and_what_failed_is_told(tmp_path: path
         "/other returned a file with sha256:",
         "127.0.0.1:1/x: Connection refused",
     )
-    assert [word in remark for word, remark in zip(words, tried.remarks())] == [True] * 4, tried.remarks()
-    assert len(tried.remarks()) == 4 and "the next one was used" in tried.remarks()[0]
+    assert [word in remark for word, remark in zip(words, source.remarks())] == [True] * 4, source.remarks()
+    assert len(source.remarks()) == 4 and "the next one was used" in source.remarks()[0]
 
 
-def test_when_no_mirror_has_it_each_failure_is_told(tmp_path: pathlib.Path, server: str) -> None:
+def test_each_failure_is_reported_if_no_mirror_has_the_file(tmp_path: pathlib.Path, server: str) -> None:
     with pytest.raises(Refused, match="none of 2 mirrors has it: .*/missing answers 404.*127.0.0.1:1/x: Connection refused"):
         mirrors(tmp_path, server + "/missing", "http://127.0.0.1:1/x").local()
 
 
 def test_mirrors_without_a_checksum_have_to_agree(tmp_path: pathlib.Path) -> None:
-    """Breaks when one host gets the program of one mirror, and another host that of another."""
+    """Otherwise two hosts could get different programs from different mirrors."""
     for name, content in (("a", CONTENT), ("b", b"another")):
         (tmp_path / name).write_bytes(content)
     first, second = (LocalFile(tmp_path / name, None, tmp_path / "c") for name in "ab")
@@ -144,8 +144,8 @@ def test_mirrors_without_a_checksum_have_to_agree(tmp_path: pathlib.Path) -> Non
         Mirrors([Lost(tmp_path / "a", None, tmp_path / "c"), second]).local()
 
 
-def test_a_file_that_nothing_vouches_for_is_fetched_once_in_a_run_and_told(tmp_path: pathlib.Path, server: str) -> None:
-    """Breaks when the hosts of one run get different files, or a later run an old one."""
+def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pathlib.Path, server: str) -> None:
+    """All hosts of a run must get the same file, and a later run must not get an outdated file."""
 
     def unchecked(run: str) -> Unchecked:
         return Unchecked(server + "/program?token=canary", run, tmp_path / "c", open_url)
@@ -163,7 +163,7 @@ def test_a_file_that_nothing_vouches_for_is_fetched_once_in_a_run_and_told(tmp_p
         unchecked("two").local()
 
 
-def test_what_may_change_is_asked_once_in_a_run(tmp_path: pathlib.Path) -> None:
+def test_once_in_a_run_caches_a_value_per_run(tmp_path: pathlib.Path) -> None:
     answers = iter("abcd")
     assert [once_in_a_run(tmp_path, run, "tag", lambda: next(answers)) for run in ("1", "1", "2", "2", "", "")] == [
         "a",
@@ -175,12 +175,12 @@ def test_what_may_change_is_asked_once_in_a_run(tmp_path: pathlib.Path) -> None:
     ]
 
 
-def test_a_refused_connection_is_told(tmp_path: pathlib.Path) -> None:
+def test_a_refused_connection_is_reported(tmp_path: pathlib.Path) -> None:
     with pytest.raises(Refused, match="can't fetch http://127.0.0.1:1/x: Connection refused"):
         reference(url="http://127.0.0.1:1/x", sha256=SHA256, cache=tmp_path).local()
 
 
-def test_local_files_that_are_none(tmp_path: pathlib.Path) -> None:
+def test_a_missing_file_or_a_directory_is_refused(tmp_path: pathlib.Path) -> None:
     with pytest.raises(Refused, match="No such file"):
         reference(src=str(tmp_path / "missing"), cache=tmp_path / "c").sha256()
     with pytest.raises(Refused, match="not a regular file"):
@@ -197,5 +197,5 @@ def test_credentials_in_an_address_are_not_shown() -> None:
     assert shown("https://me:canary@example.com:8443/a?token=canary") == "https://example.com:8443/a"
 
 
-def test_the_cache_is_where_the_user_wants_it() -> None:
+def test_the_cache_directory_follows_xdg_cache_home() -> None:
     assert cache_dir({"XDG_CACHE_HOME": "/x"}) == pathlib.Path("/x/horaedb.cluster")

@@ -1,4 +1,4 @@
-"""The archive for a site without a network: the same bytes for the same contents, and nothing in it that isn't meant."""
+"""The bundle for offline sites: it is reproducible and contains only the intended files."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[4]
 
 
 def items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "1") -> list[Item]:
-    """As on some controller: a program, a wheel, a collection."""
+    """Create sample bundle items: programs, wheels and a collection."""
     folder.mkdir(exist_ok=True)
     pip = "pip-%s-py3-none-any.whl" % version
     for name, content in (("db", b"program"), ("meta", b"other"), ("a-1-py3-none-any.whl", wheel), (pip, b"pip")):
@@ -35,8 +35,8 @@ def items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "1") -> 
     return bundle_archive.items_of(programs, wheels, Item("collection/c-%s.tar.gz" % version, b"c"), b"ansible-core\n", "3.11")
 
 
-def test_the_same_contents_are_the_same_bytes(tmp_path: pathlib.Path) -> None:
-    """Breaks when a time, an owner or an order of this machine gets into the archive, or a second run writes it again."""
+def test_the_same_contents_give_a_byte_identical_archive(tmp_path: pathlib.Path) -> None:
+    """Local timestamps, owners and file order must not affect the archive, and a second run must not rewrite it."""
     dest, other = tmp_path / "one.tar", tmp_path / "other.tar"
     assert bundle_archive.write(items(tmp_path / "here"), dest, check=False)
     assert bundle_archive.write(items(tmp_path / "there")[::-1], other, check=False)
@@ -49,8 +49,8 @@ def test_the_same_contents_are_the_same_bytes(tmp_path: pathlib.Path) -> None:
     assert {path.name for path in tmp_path.iterdir() if path.is_file()} == {"one.tar", "other.tar"}
 
 
-def test_the_checksums_are_those_of_every_file(tmp_path: pathlib.Path) -> None:
-    """Breaks when install.sh would not see that a file was damaged on its way."""
+def test_the_checksums_cover_every_file(tmp_path: pathlib.Path) -> None:
+    """install.sh must detect a file that was damaged in transit."""
     bundle_archive.write(items(tmp_path / "here"), tmp_path / "b.tar", check=False)
     with tarfile.open(tmp_path / "b.tar") as archive:
         archive.extractall(tmp_path)
@@ -63,21 +63,21 @@ def test_the_checksums_are_those_of_every_file(tmp_path: pathlib.Path) -> None:
     assert variables["horaedb_binary"] == "artifacts/horaedb-server" and (folder / variables["horaedb_binary"]).read_bytes() == b"program"
     assert variables["horaedb_checksum"] == "sha256:" + Item("", b"program").sha256()
     (folder / "artifacts" / "horaedb-server").write_bytes(b"damaged")
-    done = subprocess.run([folder / "install.sh"], capture_output=True, text=True, check=False)
-    assert done.returncode != 0 and "artifacts/horaedb-server: FAILED" in done.stdout and not (folder / "venv").exists()
+    result = subprocess.run([folder / "install.sh"], capture_output=True, text=True, check=False)
+    assert result.returncode != 0 and "artifacts/horaedb-server: FAILED" in result.stdout and not (folder / "venv").exists()
 
 
-def test_another_python_is_refused(tmp_path: pathlib.Path) -> None:
+def test_install_refuses_another_python_version(tmp_path: pathlib.Path) -> None:
     (tmp_path / "pip-1.whl").write_bytes(b"")
-    made = bundle_archive.items_of({}, [tmp_path / "pip-1.whl"], Item("collection/c.tar.gz", b"c"), b"", "3.7")
-    bundle_archive.write(made, tmp_path / "b.tar", check=False)
+    bundle_items = bundle_archive.items_of({}, [tmp_path / "pip-1.whl"], Item("collection/c.tar.gz", b"c"), b"", "3.7")
+    bundle_archive.write(bundle_items, tmp_path / "b.tar", check=False)
     with tarfile.open(tmp_path / "b.tar") as archive:
         archive.extractall(tmp_path)
-    done = subprocess.run([tmp_path / bundle_archive.FOLDER / "install.sh"], capture_output=True, text=True, check=False)
-    assert done.returncode != 0 and "wheels in this bundle are for Python 3.7" in done.stderr
+    result = subprocess.run([tmp_path / bundle_archive.FOLDER / "install.sh"], capture_output=True, text=True, check=False)
+    assert result.returncode != 0 and "wheels in this bundle are for Python 3.7" in result.stderr
 
 
-# Stands for Python: it makes an environment whose programs write down what they are asked for.
+# A fake Python. It creates a virtual environment whose programs record their arguments.
 PYTHON = """\
 #!/bin/sh
 mkdir -p venv/bin
@@ -89,7 +89,7 @@ done
 
 
 def test_a_newer_bundle_is_installed_over_an_older_one(tmp_path: pathlib.Path) -> None:
-    """Breaks when install.sh takes what the older bundle has left, or both."""
+    """install.sh must ignore the files that the older bundle left behind."""
     (tmp_path / "python").write_text(PYTHON)
     (tmp_path / "python").chmod(0o755)
     folder = tmp_path / bundle_archive.FOLDER
@@ -99,20 +99,20 @@ def test_a_newer_bundle_is_installed_over_an_older_one(tmp_path: pathlib.Path) -
             archive.extractall(tmp_path)
     assert len(list(folder.glob("collection/*"))) == 2
     subprocess.run([folder / "install.sh"], env={**os.environ, "PYTHON": str(tmp_path / "python")}, check=True)
-    asked = (folder / "asked").read_text().splitlines()
-    assert [word for word in asked if word.startswith(("wheels/", "collection/"))] == ["wheels/pip-2-py3-none-any.whl/pip", "collection/c-2.tar.gz"]
+    arguments = (folder / "asked").read_text().splitlines()
+    assert [word for word in arguments if word.startswith(("wheels/", "collection/"))] == ["wheels/pip-2-py3-none-any.whl/pip", "collection/c-2.tar.gz"]
 
 
-def test_every_part_of_the_checkout_is_known() -> None:
-    """Breaks when a new folder is forgotten in the bundle, but not in the published collection."""
+def test_the_bundle_lists_every_top_level_path_of_the_collection() -> None:
+    """A new folder is published with the collection automatically, but could be forgotten in the bundle."""
     left_out = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
     tops = {path.name for path in ROOT.iterdir() if not any(fnmatch.fnmatch(path.name, pattern) for pattern in left_out)}
     assert tops == {*parts.PARTS, *parts.FOLDERS, "inventories"}
     assert {path.name for path in (ROOT / "inventories").iterdir()} >= set(parts.INVENTORIES)
 
 
-def test_the_collection_without_what_lies_beside_it_and_again_from_what_was_installed(tmp_path: pathlib.Path) -> None:
-    """Breaks when an operator's inventory, which may hold secrets, gets into the archive; or when a bundle can't beget another one."""
+def test_the_bundled_collection_omits_stray_files_and_can_be_rebundled(tmp_path: pathlib.Path) -> None:
+    """An operator's inventory may hold secrets and must stay out of the archive. An installed bundle must be able to build another bundle."""
     checkout = tmp_path / "checkout"
     for name in (*parts.FOLDERS, "inventories"):
         shutil.copytree(ROOT / name, checkout / name, symlinks=True)
@@ -131,8 +131,8 @@ def test_the_collection_without_what_lies_beside_it_and_again_from_what_was_inst
         archive.extractall(tmp_path / "installed")
     assert "playbooks/site.yml" in names and not [name for name in names if "mine" in name or "vault" in name or "__pycache__" in name]
     (tmp_path / "installed" / "left-behind").write_text("canary")
-    again = parts.collection(tmp_path / "installed", tmp_path / "two")
-    assert (again.name, again.content) == (built.name, built.content)
+    rebuilt = parts.collection(tmp_path / "installed", tmp_path / "two")
+    assert (rebuilt.name, rebuilt.content) == (built.name, built.content)
     (tmp_path / "installed" / "site.yml").unlink()
     with pytest.raises(Refused, match=r"lacks site.yml: install it again"):
         parts.collection(tmp_path / "installed", tmp_path / "two")
@@ -147,30 +147,30 @@ def wheel(folder: pathlib.Path, name: str, version: str) -> None:
         archive.writestr(info + "/RECORD", "")
 
 
-def test_the_wheels_are_those_of_the_versions_that_run_here(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a bundle gets whatever is newest, which nobody has tried. Nothing is fetched: pip is told where its wheels are."""
+def test_the_wheels_match_the_versions_installed_on_the_controller(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The newest versions are untested. The test downloads nothing, because pip uses a local folder of wheels."""
     monkeypatch.setenv("PIP_NO_INDEX", "1")
     monkeypatch.setenv("PIP_FIND_LINKS", str(tmp_path / "index"))
     monkeypatch.setattr(parts, "_versions", lambda: {"tiny": "1.5", "pip": "9"})
     for name, version in (("tiny", "1.5"), ("tiny", "2.0"), ("pip", "9"), ("other", "1")):
         wheel(tmp_path / "index", name, version)
     (tmp_path / "requirements.txt").write_text("tiny>=1\n")
-    found = parts.wheels(tmp_path / "requirements.txt", "3.9", tmp_path)
-    assert [path.name for path in found] == ["pip-9-py3-none-any.whl", "tiny-1.5-py3-none-any.whl"]
+    wheel_paths = parts.wheels(tmp_path / "requirements.txt", "3.9", tmp_path)
+    assert [path.name for path in wheel_paths] == ["pip-9-py3-none-any.whl", "tiny-1.5-py3-none-any.whl"]
     (tmp_path / "requirements.txt").write_text("nowhere\n")
     with pytest.raises(Refused, match="pip download: .*nowhere"):
         parts.wheels(tmp_path / "requirements.txt", "3.9", tmp_path)
 
 
-def test_the_versions_are_this_pythons(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when a folder without METADATA, as a broken installation leaves it, ends a bundle with a traceback."""
+def test_installed_versions_are_read_despite_a_broken_package(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A broken installation can leave a folder without METADATA, which must not cause a traceback."""
     (tmp_path / "broken-1.dist-info").mkdir()
     monkeypatch.syspath_prepend(str(tmp_path))
     assert parts._versions()["ansible-core"].startswith("2.")
 
 
 class Site:
-    """Stands for Variables: what each host of the groups is told."""
+    """A fake of Variables, with fixed values for each host of the groups."""
 
     def __init__(self, groups: Mapping[str, Mapping[str, Any]]) -> None:
         self._groups = groups
@@ -179,8 +179,8 @@ class Site:
         return list(self._groups[role])
 
     def of(self, host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
-        there = {name: value for values in self._groups.values() for name, value in values.get(host, {}).items()}
-        return {name: there.get(name, default) for name, default in wanted.items()}
+        host_vars = {name: value for values in self._groups.values() for name, value in values.get(host, {}).items()}
+        return {name: host_vars.get(name, default) for name, default in wanted.items()}
 
 
 class Task:
@@ -228,7 +228,9 @@ META = {"m1": {"horaemeta_binary": sys.executable}}
         ),
     ],
 )
-def test_what_cannot_be_bundled(tmp_path: pathlib.Path, more: Mapping[str, str], groups: Mapping[str, Any], words: str) -> None:
+def test_invalid_bundle_options_are_refused_and_nothing_is_written(
+    tmp_path: pathlib.Path, more: Mapping[str, str], groups: Mapping[str, Any], words: str
+) -> None:
     args = {"dest": str(tmp_path / "b.tar"), "python_version": None, **more}
     with pytest.raises(Refused, match=words):
         Action()._made(args, Site(groups))  # type: ignore[arg-type]

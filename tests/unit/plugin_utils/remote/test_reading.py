@@ -1,4 +1,4 @@
-"""The quick way to read a cluster, against the module that it stands for."""
+"""The fast path for reading a cluster, compared with the cluster_info module that it replaces."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Connection:
 
 
 class Action:
-    """A task's action, whose host is this one and has nothing of the collection."""
+    """A fake action plugin that runs commands on this machine, without access to the collection."""
 
     _templar = Template()
 
@@ -38,10 +38,12 @@ class Action:
         self.modules: list[tuple[str, dict[str, Any]]] = []
 
     def _low_level_execute_command(self, command: str, in_data: bytes) -> dict[str, Any]:
-        ran = subprocess.run(["/bin/sh", "-c", command], cwd="/", env={"PATH": "/usr/bin:/bin"}, input=in_data, capture_output=True, check=False, timeout=30)
-        # What ssh makes an unreachable host of.
-        assert ran.args and b"Broken pipe" not in ran.stderr
-        return {"rc": ran.returncode, "stdout": ran.stdout.decode(), "stderr": ran.stderr.decode()}
+        process = subprocess.run(
+            ["/bin/sh", "-c", command], cwd="/", env={"PATH": "/usr/bin:/bin"}, input=in_data, capture_output=True, check=False, timeout=30
+        )
+        # With ssh, a broken pipe would mark the host as unreachable.
+        assert process.args and b"Broken pipe" not in process.stderr
+        return {"rc": process.returncode, "stdout": process.stdout.decode(), "stderr": process.stderr.decode()}
 
     def _execute_module(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         assert "ansible_python_interpreter" in task_vars
@@ -49,14 +51,14 @@ class Action:
         return {"changed": False, "msg": "the module"}
 
 
-def test_a_host_without_the_collection_reads_what_the_module_does(world: World) -> None:
-    """Breaks when a file that is needed isn't sent: each playbook would read the cluster twice."""
-    action, asked = Action(), {"topology": world.topology.to_dict(), "journal": 3}
-    told = reading.read_cluster(action, asked, {"ansible_python_interpreter": "echo Welcome; python3"})
+def test_the_fast_path_matches_the_module_without_the_collection_installed(world: World) -> None:
+    """If a required file isn't sent, every playbook falls back to the module and reads the cluster twice."""
+    action, arguments = Action(), {"topology": world.topology.to_dict(), "journal": 3}
+    result = reading.read_cluster(action, arguments, {"ansible_python_interpreter": "echo Welcome; python3"})
     assert action.modules == []
-    params = {name: asked.get(name, spec.get("default")) for name, spec in options.LOOK.items()}
-    assert told == json.loads(json.dumps(cluster_info(params)))
-    assert told["summary"]["leader"] == "meta1"
+    params = {name: arguments.get(name, spec.get("default")) for name, spec in options.LOOK.items()}
+    assert result == json.loads(json.dumps(cluster_info(params)))
+    assert result["summary"]["leader"] == "meta1"
 
 
 @pytest.mark.parametrize(
@@ -64,14 +66,14 @@ def test_a_host_without_the_collection_reads_what_the_module_does(world: World) 
     [(False, "", {}), (True, "/no/python", {}), (True, "echo hallo #", {}), (True, "echo 3 #", {}), (True, sys.executable, {"request_timeout": 0})],
     ids=["not allowed", "no such Python", "something else answers", "a number answers", "a wrong option"],
 )
-def test_ansible_runs_the_module_where_the_quick_way_fails(world: World, pipelining: bool, python: str, options_: dict[str, Any]) -> None:
-    """Breaks when a host on which every module works can't read its cluster, or a mistake ends in a traceback."""
-    action, asked = Action(pipelining), {"topology": world.topology.to_dict(), **options_}
-    told = reading.read_cluster(action, asked, {"ansible_python_interpreter": python})
-    assert told["msg"] == "the module"
-    assert action.modules == [("horaedb.cluster.cluster_info", asked)]
+def test_the_module_runs_if_the_fast_path_fails(world: World, pipelining: bool, python: str, options_: dict[str, Any]) -> None:
+    """Any host that can run modules must be able to read its cluster, and an invalid option must not cause a traceback."""
+    action, arguments = Action(pipelining), {"topology": world.topology.to_dict(), **options_}
+    result = reading.read_cluster(action, arguments, {"ansible_python_interpreter": python})
+    assert result["msg"] == "the module"
+    assert action.modules == [("horaedb.cluster.cluster_info", arguments)]
 
 
-def test_little_is_sent(world: World) -> None:
-    """Breaks when a reading brings along half of the collection for one function. The module's 260 KB are mostly Ansible's own."""
+def test_the_fast_path_sends_less_than_110_kb(world: World) -> None:
+    """One function must not pull in half of the collection. The module has 260 KB, mostly Ansible's own code."""
     assert len(reading.program({"topology": world.topology.to_dict()})) < 110_000

@@ -1,4 +1,4 @@
-"""The unit that runs a daemon as a container: what it hands over, what it keeps away, and what a shell and systemd make of it."""
+"""The unit that runs a daemon in a container: arguments, isolation, and quoting for the shell and systemd."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ CONTAINER = {"engine": "podman", "name": "horaedb", "environment": ["RUST_LOG", 
 
 def unit(engine: str = "podman", **change: Any) -> str:
     container = {**CONTAINER, "engine": engine, **change.pop("container", {})}
-    given: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "description": "HoraeDB data node of defaultCluster",
         "user": "horaedb",
         "group": "horaedb",
@@ -27,7 +27,7 @@ def unit(engine: str = "podman", **change: Any) -> str:
         "success_exit_status": [1],
         "extra": {"MemoryMax": "8G"},
     }
-    return service_unit(**{**given, **change}, container=container)
+    return service_unit(**{**defaults, **change}, container=container)
 
 
 def words(text: str) -> list[str]:
@@ -36,30 +36,30 @@ def words(text: str) -> list[str]:
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_golden(engine: str) -> None:
+def test_the_unit_matches_the_golden_file(engine: str) -> None:
     assert unit(engine) == (GOLDEN / ("horaedb-%s.service" % engine)).read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_what_the_container_may_not(engine: str) -> None:
-    wanted = {"--cap-drop=all", "--security-opt=no-new-privileges", "--read-only", "--pull=never", "--rm", "--network=host"}
-    assert wanted <= set(words(unit(engine)))
+def test_the_container_runs_with_the_sandbox_options(engine: str) -> None:
+    required_options = {"--cap-drop=all", "--security-opt=no-new-privileges", "--read-only", "--pull=never", "--rm", "--network=host"}
+    assert required_options <= set(words(unit(engine)))
     assert "--volume=@dir@:@dir@:ro" in words(unit(engine))
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_the_output_is_in_the_unit_s_log_and_in_no_other(engine: str) -> None:
+def test_output_goes_only_to_the_log_file_of_the_unit(engine: str) -> None:
     assert "--log-driver=none" in words(unit(engine)) and "StandardOutput=append:/var/log/horaedb/horaedb.log" in unit(engine)
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_upstream_s_entrypoint_is_bypassed(engine: str) -> None:
-    """It starts Grafana, and makes the data everybody's."""
+def test_the_upstream_entrypoint_is_bypassed(engine: str) -> None:
+    """That entrypoint starts Grafana and makes the data accessible to all users."""
     assert words(unit(engine))[-4:] == ["--entrypoint=/usr/bin/horaedb-server", "@image@", "--config", "@dir@/horaedb.toml"]
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_the_environment_is_named_and_its_values_are_nowhere(engine: str) -> None:
+def test_environment_variables_are_passed_by_name_without_values(engine: str) -> None:
     text = unit(engine)
     assert [word for word in words(text) if word.startswith("--env")] == ["--env=HORAE_GENERATION", "--env=A_SECRET", "--env=RUST_LOG"]
     assert "EnvironmentFile=@dir@/environment" in text
@@ -76,34 +76,34 @@ def test_podman_keeps_the_daemon_among_the_processes_of_the_unit() -> None:
     assert {"--cgroups=disabled", "--replace", "--sdnotify=ignore"} <= set(words(unit()))
 
 
-def test_podman_gets_the_limit_of_open_files_that_the_unit_has(tmp_path: pathlib.Path) -> None:
+def test_podman_gets_the_open_file_limit_of_the_unit(tmp_path: pathlib.Path) -> None:
     """Runs the command as systemd does, with a program that prints its arguments in place of podman."""
     engine = tmp_path / "podman"
     engine.write_text('#!/bin/sh\nfor word; do echo "$word"; done\n')
     engine.chmod(0o755)
     line = next(line for line in unit(user="root", group="root").splitlines() if line.startswith("ExecStart="))
     command = line.removeprefix("ExecStart=").rstrip("\\ ").replace("$$", "$").replace("/usr/bin/podman", str(engine))
-    done = subprocess.run(["sh", "-c", "ulimit -Sn 123; ulimit -Hn 234; " + command], capture_output=True, text=True, check=True, timeout=30)
-    assert {"--user=0:0", "--ulimit=nofile=123:234"} <= set(done.stdout.splitlines())
+    result = subprocess.run(["sh", "-c", "ulimit -Sn 123; ulimit -Hn 234; " + command], capture_output=True, text=True, check=True, timeout=30)
+    assert {"--user=0:0", "--ulimit=nofile=123:234"} <= set(result.stdout.splitlines())
 
 
 def test_docker_gets_the_limit_of_open_files() -> None:
     assert "--ulimit=nofile=1234:1234" in words(unit("docker", limit_nofile=1234))
 
 
-def test_a_killed_client_of_docker_leaves_no_container_behind() -> None:
+def test_a_killed_docker_client_leaves_no_container_behind() -> None:
     lines = unit("docker").splitlines()
     remove = "-/bin/sh -c '/usr/bin/docker rm --force horaedb >/dev/null 2>&1'"
     assert {"ExecStartPre=" + remove, "ExecStopPost=" + remove} <= set(lines)
     assert "Wants=network-online.target docker.service" in lines
 
 
-def test_numbers_of_user_and_group_are_looked_up_on_the_host() -> None:
+def test_uid_and_gid_are_looked_up_on_the_host() -> None:
     line = unit(user="horae", group="data").split("ExecStart=")[1].splitlines()[0]
     assert line.startswith("""/bin/sh -c 'exec "$$0" run --user="$$(id -u horae):$$(getent group data | cut -d: -f3)" """)
 
 
-def test_further_options_come_before_the_image_and_are_one_word_each() -> None:
+def test_extra_options_are_quoted_and_come_before_the_image() -> None:
     text = unit(container={"options": ["--volume=/my certs:/etc/ssl:ro", "--label=a=50%", "--label=$HOME", '--label="q"']})
     assert '"--volume=/my certs:/etc/ssl:ro"' in text and "--label=a=50%%" in text and '"--label=$$HOME"' in text
     assert '"--label=\\"q\\""' in text
@@ -121,6 +121,6 @@ def test_further_options_come_before_the_image_and_are_one_word_each() -> None:
         ({"writable": ["relative"]}, "can't be mounted"),
     ],
 )
-def test_what_a_shell_or_an_engine_would_misread_is_refused(change: dict[str, Any], says: str) -> None:
+def test_values_that_the_shell_or_engine_would_misread_are_refused(change: dict[str, Any], says: str) -> None:
     with pytest.raises(ValueError, match=re.escape(says)):
         unit(**change)

@@ -1,4 +1,4 @@
-"""The two configuration files: what the model says, under what the operator sets."""
+"""The configuration files of both daemons: values from the model, overridden by the operator's settings."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from tests.unit.helpers.model_inventory import REMOTE, Case, good
 GOLDEN = pathlib.Path(__file__).parent / "golden"
 REMOTE_CONFIG = horaedb_config(Case("", {}, nodes={"*": REMOTE}).built().topology, "db1", None, *REMOTE.values())
 
-# What a TOML writer could stumble over.
+# Characters that a TOML writer could get wrong.
 texts = st.text(alphabet="ab.-_ '\"\\\n\t\x00\x7f#=[]{}é\u2028\U0001f600", max_size=12)
 scalars = st.one_of(st.booleans(), st.integers(-(2**53), 2**53), st.floats(allow_nan=False), texts)
 values = st.recursive(scalars, lambda inner: st.lists(inner, max_size=3) | st.dictionaries(texts, inner, max_size=4), max_leaves=12)
 
 
 @given(st.dictionaries(texts, values, max_size=5))
-def test_any_tree_is_read_back_from_toml_as_it_was(tree: dict[str, Any]) -> None:
+def test_any_tree_survives_a_toml_round_trip(tree: dict[str, Any]) -> None:
     assert tomllib.loads(tomli_w.dumps(tree)) == tree
 
 
@@ -41,8 +41,8 @@ def test_any_tree_is_read_back_from_toml_as_it_was(tree: dict[str, Any]) -> None
         ("horaedb-dynamic.toml", {"analytic": REMOTE_CONFIG["analytic"]}),
     ],
 )
-def test_golden(name: str, tree: dict[str, Any]) -> None:
-    """A changed file restarts every process of every cluster at the next run: it has to be meant."""
+def test_the_configuration_matches_the_golden_file(name: str, tree: dict[str, Any]) -> None:
+    """A changed file restarts every process of every cluster at the next run, so each change must be deliberate."""
     assert tomli_w.dumps(tree) == (GOLDEN / name).read_text(encoding="utf-8")
 
 
@@ -52,20 +52,20 @@ def test_remote_storage_changes_only_its_own_tables() -> None:
 
 
 @pytest.mark.parametrize("make", [horaemeta_config, horaedb_config])
-def test_a_host_of_the_other_side(make: Any) -> None:
+def test_a_host_of_the_other_group_is_refused(make: Any) -> None:
     host = "db1" if make is horaemeta_config else "meta1"
     with pytest.raises(ValueError, match=host):
         make(good(), host)
 
 
-def test_an_archive_has_the_environment_that_the_process_gets() -> None:
-    """Breaks when a number or a boolean is written otherwise there than in the file of the generation, or with a proxy's password."""
+def test_the_archived_environment_matches_the_process_and_masks_passwords() -> None:
+    """Numbers and booleans must be written as in the generation's environment file."""
     environment = {"RUST_BACKTRACE": 1, "HORAEDB_COMPACT_PICK_BY_SEQ": True, "HTTPS_PROXY": "http://horae:canary@proxy:3128"}
-    shown = shown_configurations(good(), {}, {"db1": {"horaedb_environment": environment}})["db1"]["horaedb"]["environment"]
-    assert shown == {"RUST_BACKTRACE": "1", "HORAEDB_COMPACT_PICK_BY_SEQ": "true", "HTTPS_PROXY": "http://********@proxy:3128"}
+    archived = shown_configurations(good(), {}, {"db1": {"horaedb_environment": environment}})["db1"]["horaedb"]["environment"]
+    assert archived == {"RUST_BACKTRACE": "1", "HORAEDB_COMPACT_PICK_BY_SEQ": "true", "HTTPS_PROXY": "http://********@proxy:3128"}
 
 
-def test_no_default_of_upstream_that_is_wrong_everywhere_is_left_in_force() -> None:
+def test_unsuitable_upstream_defaults_are_overridden() -> None:
     meta, node = horaemeta_config(good(), "meta1"), horaedb_config(good(), "db1")
     assert {"data-dir", "default-cluster-node-count", "advertise-client-urls", "advertise-peer-urls", "node-name", "addr"} <= set(meta)
     assert node["analytic"]["wal"]["type"] == "Local"
@@ -75,8 +75,8 @@ def test_no_default_of_upstream_that_is_wrong_everywhere_is_left_in_force() -> N
     assert node["cluster_deployment"]["meta_client"]["cluster_name"] == meta["default-cluster-name"]
 
 
-def test_what_the_operator_sets_is_what_the_file_says() -> None:
-    """Through the model (which judges it) and into the file: the same value, once."""
+def test_operator_settings_reach_both_the_model_and_the_file() -> None:
+    """The model validates the settings, so it must have the same values as the file."""
     settings = {
         "server": {"http_port": 6440, "auto_create_table": False},
         "cluster_deployment": {"meta_client": {"lease": "2s"}, "etcd_client": {"enable_shard_lock_fast_reacquire": None}},
@@ -102,5 +102,5 @@ def test_what_the_operator_sets_is_what_the_file_says() -> None:
         ({}, {"type": "Local", "data_dir": "/var/lib/horaedb"}),
     ],
 )
-def test_the_wal_table(value: dict[str, Any], expected: dict[str, Any]) -> None:
+def test_a_local_wal_defaults_to_the_data_directory(value: dict[str, Any], expected: dict[str, Any]) -> None:
     assert horaedb_config(good(), "db1", None, None, value)["analytic"]["wal"] == expected

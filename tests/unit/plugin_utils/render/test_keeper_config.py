@@ -53,8 +53,8 @@ def lease(duration: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("members", [1, 3])
-def test_the_program_reads_what_the_model_writes(members: int) -> None:
-    """Breaks when one of the two is changed alone."""
+def test_the_keeper_can_read_the_generated_configuration(members: int) -> None:
+    """The keeper and the filter must be changed together."""
     settings = service.Settings.read(json.dumps(derived(topology(members))["config"]))
     assert settings.member.api.url == "http://192.0.2.11:8080" and len(settings.others) == members - 1
     assert settings.nodes["192.0.2.21:8831"].url == "http://192.0.2.21:5440"
@@ -74,24 +74,24 @@ def test_the_program_reads_what_the_model_writes(members: int) -> None:
         ("3s", (0.1, 0.1), (1.5, 1.5)),
     ],
 )
-def test_the_silence_fits_between_a_healthy_node_and_the_10_seconds(
+def test_silence_limits_stay_between_a_healthy_heartbeat_and_10_seconds(
     duration: str, wanted: tuple[float, float], got: tuple[float, float]
 ) -> None:
-    """Breaks when a longer lease, or a variable, makes the keeper act after the shards are gone or on nodes that are well."""
+    """A longer lease or a variable must not make the keeper act on healthy nodes, or only after the shards are gone."""
     config = derived(topology(**lease(duration)), silence=wanted[0], silence_locked=wanted[1])["config"]
     assert (config["silence"], config["silence_locked"]) == pytest.approx(got)
     service.Settings.read(json.dumps(config))
 
 
-def test_a_member_among_others_may_not_be_restarted() -> None:
-    """Breaks when a keeper could restart HoraeMeta although a move is enough."""
+def test_the_keeper_has_no_restart_unit_with_several_members() -> None:
+    """With several members a move is enough, so the keeper must not be able to restart HoraeMeta."""
     result = derived(topology())
     assert result["config"]["restart_file"] == ""
     assert set(units_of(result)) == {"horaedb-shard-keeper-kill.path", "horaedb-shard-keeper-kill.service"}
 
 
 def test_the_only_member_is_restarted_by_systemd() -> None:
-    """Breaks when the request isn't removed before the restart."""
+    """The request file must be removed before the restart."""
     result = derived(topology(1))
     lines = units_of(result)["horaedb-shard-keeper-restart.service"].splitlines()
     request = result["config"]["restart_file"]
@@ -100,8 +100,8 @@ def test_the_only_member_is_restarted_by_systemd() -> None:
 
 @pytest.mark.parametrize("members", [1, 3])
 @pytest.mark.parametrize("helper", ["restart", "kill"])
-def test_a_wish_is_seen_by_systemd_and_taken_away(members: int, helper: str) -> None:
-    """Breaks when systemd watches another path than the keeper creates, or repeats a request endlessly."""
+def test_systemd_watches_the_request_file_and_removes_it_first(members: int, helper: str) -> None:
+    """systemd must watch the path that the keeper creates, and must not repeat a request endlessly."""
     result = derived(topology(members))
     units, request = units_of(result), result["config"][helper + "_file"]
     name = "horaedb-shard-keeper-%s" % helper
@@ -114,8 +114,8 @@ def test_a_wish_is_seen_by_systemd_and_taken_away(members: int, helper: str) -> 
     assert lines.index("ExecStartPre=/bin/rm -f " + request) < next(n for n, line in enumerate(lines) if line.startswith("ExecStart="))
     folder = yaml.safe_load((ROLE / "vars" / "main.yml").read_text())["__shard_keeper_unit"]["extra"]["RuntimeDirectory"]
     assert str(pathlib.PurePath(request).parent) == "/run/" + folder
-    wanted = "/etc/systemd/system/horaedb-shard-keeper.service.wants/%s.path" % name
-    assert {"path": wanted, "target": "/etc/systemd/system/%s.path" % name} in result["links"]
+    link_path = "/etc/systemd/system/horaedb-shard-keeper.service.wants/%s.path" % name
+    assert {"path": link_path, "target": "/etc/systemd/system/%s.path" % name} in result["links"]
 
 
 SYSTEMCTL = """#!/bin/sh
@@ -129,9 +129,9 @@ esac
 
 @pytest.mark.parametrize(("age", "killed"), [(10.0, True), (0.0, False), (None, False)])
 def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age: float | None, killed: bool) -> None:
-    """Breaks when a process that started after the request is killed, when SIGTERM is sent, or when a stopped member makes the unit fail."""
+    """A process that started after the request must survive. The signal must be SIGKILL, and a stopped member must not fail the unit."""
     text = units_of(derived(topology()))["horaedb-shard-keeper-kill.service"].replace("\\\n", "")
-    # As systemd reads it; the age by which a process counts as old is made as short as a test waits.
+    # Unescape the command as systemd does, and lower the minimum process age to the time that the test waits.
     command = next(line for line in text.splitlines() if line.startswith("ExecStart=")).split("=", 1)[1].replace("$$", "$")
     assert "-ge 300 ]" in command
     command = command.replace("-ge 300 ]", "-ge %d ]" % (300 if age == 0.0 else 20))
@@ -146,8 +146,8 @@ def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age
             if killed:
                 time.sleep(0.3)
             environment = {"PATH": "%s:/usr/bin:/bin" % tmp_path, "HERE": str(tmp_path)}
-            done = subprocess.run(shlex.split(command), env=environment, capture_output=True, text=True, timeout=20, check=False)
-            assert (done.returncode, done.stderr) == (0, "")
+            result = subprocess.run(shlex.split(command), env=environment, capture_output=True, text=True, timeout=20, check=False)
+            assert (result.returncode, result.stderr) == (0, "")
             if killed:
                 assert member.wait(5) == -signal.SIGKILL
             else:
@@ -156,8 +156,8 @@ def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age
             member.kill()
 
 
-def test_changed_units_of_the_restart_make_the_keeper_another_generation(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Breaks when systemd would go on with the old units after an upgrade of the collection."""
+def test_changed_helper_units_give_the_keeper_a_new_generation(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Otherwise systemd would keep the old units after an upgrade of the collection."""
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import keeper_config
 
     before = derived(topology(1))["environment"]
@@ -165,14 +165,13 @@ def test_changed_units_of_the_restart_make_the_keeper_another_generation(monkeyp
     assert before and derived(topology(1))["environment"] != before
 
 
-def test_a_host_without_a_member_is_refused_in_a_sentence() -> None:
-    """Breaks when the role accepts a host without a member."""
+def test_a_host_without_a_member_gets_a_clear_error() -> None:
     with pytest.raises(AnsibleFilterError, match="keeper_config: db1 is not a HoraeMeta member"):
         FILTERS["keeper_config"](topology().to_dict(), "db1", SPEC)
 
 
-def test_the_unit_has_the_sandbox_and_bounds() -> None:
-    """Breaks when the keeper may take more of a member's host than it needs, or write anywhere else."""
+def test_the_unit_has_a_sandbox_and_resource_limits() -> None:
+    """The keeper must not use more of a member's host than it needs, or write outside its own directories."""
     spec = yaml.safe_load((ROLE / "vars" / "main.yml").read_text())["__shard_keeper_unit"]
     spec.update(description="d", user="k", group="k", writable=["/var/lib/k"], private_users=True)
     spec["extra"] = {name: str(value) for name, value in spec["extra"].items()}
@@ -181,8 +180,8 @@ def test_the_unit_has_the_sandbox_and_bounds() -> None:
     assert {line.split("=")[0] for line in lines} >= {"MemoryMax", "CPUQuota", "TasksMax", "RuntimeDirectory"}
 
 
-def test_the_program_needs_nothing_but_an_old_python() -> None:
-    """Breaks when it uses syntax that Debian 11's or an older Python doesn't know, or a library."""
+def test_the_keeper_needs_only_python_3_8_and_the_standard_library() -> None:
+    """It has to run on Debian 11's Python and on older versions."""
     files = {file["name"][:-3]: file["content"] for file in derived(topology())["configs"] if file["name"].endswith(".py")}
     nodes = [node for source in files.values() for node in ast.walk(ast.parse(source, feature_version=(3, 8)))]
     imported = {alias.name.split(".")[0] for node in nodes if isinstance(node, ast.Import) for alias in node.names}
@@ -191,6 +190,6 @@ def test_the_program_needs_nothing_but_an_old_python() -> None:
 
 
 def test_every_setting_of_the_program_comes_from_the_model() -> None:
-    """Breaks when a setting has an implicit default."""
+    """No setting may have an implicit default."""
     config = derived(topology())["config"]
     assert set(config) == {field.name for field in dataclasses.fields(service.Settings)} - {"others"} | {"members", *decisions.DERIVED_KEYS}

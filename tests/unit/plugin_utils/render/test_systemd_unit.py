@@ -1,4 +1,4 @@
-"""The units and the files around them."""
+"""The systemd units and their supporting files."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def section(unit: str, name: str) -> list[str]:
     return unit.split("[%s]\n" % name)[1].split("\n\n")[0].splitlines()
 
 
-def test_golden() -> None:
+def test_the_unit_matches_the_golden_file() -> None:
     unit = service_unit(
         description="HoraeDB data node of defaultCluster",
         user="horaedb",
@@ -34,33 +34,34 @@ def test_golden() -> None:
     assert unit == (GOLDEN / "horaedb.service").read_text(encoding="utf-8")
 
 
-def test_the_process_tells_its_generation_and_comes_back_for_ever() -> None:
-    """HORAE_GENERATION is how a stale process is recognised; HoraeMeta gives up with exit code 0; a third crash must not be the last."""
+def test_the_unit_sets_the_generation_and_always_restarts() -> None:
+    """HORAE_GENERATION identifies a stale process. HoraeMeta exits with code 0 when it gives up, and restarts must continue after a third crash."""
     unit = service_unit(**LEAST)
     assert "Environment=HORAE_GENERATION=@generation@" in section(unit, "Service")
     assert {"Restart=always", "RestartSec=1s"} <= set(section(unit, "Service"))
     assert "StartLimitIntervalSec=0" in section(unit, "Unit")
 
 
-def test_secrets_on_stdout_go_to_the_file_and_nothing_is_forgotten_without_one() -> None:
+def test_output_is_redirected_only_if_a_log_file_is_set() -> None:
+    """Stdout can contain secrets, so the log file must not be readable by other users."""
     logged = section(service_unit(**LEAST, log="/var/log/x/x.log"), "Service")
     assert {"StandardOutput=append:/var/log/x/x.log", "StandardError=append:/var/log/x/x.log", "UMask=0027"} <= set(logged)
     assert not [line for line in section(service_unit(**LEAST), "Service") if line.startswith("Standard")]
 
 
 @pytest.mark.parametrize(("private", "line"), [(True, "PrivateUsers=yes"), (False, "PrivateUsers=no")])
-def test_private_users(private: bool, line: str) -> None:
+def test_private_users_sets_the_unit_option(private: bool, line: str) -> None:
     assert line in section(service_unit(**LEAST, private_users=private), "Service")
 
 
-def test_further_lines_come_last_so_that_they_win() -> None:
+def test_extra_lines_come_last_and_override_the_sandbox() -> None:
     lines = section(service_unit(**LEAST, writable=["/data"], extra={"ProtectHome": "no", "MemoryMax": "1G"}), "Service")
     assert lines[-2:] == ["ProtectHome=no", "MemoryMax=1G"]
     assert "ProtectHome=yes" in SANDBOX
 
 
-def test_host_files() -> None:
-    """User before directories before the log file, which belongs to root so that the daemon can't rewrite it."""
+def test_host_files_set_up_user_directories_and_log_rotation() -> None:
+    """The order is user, directories, log file. The log file belongs to root so that the daemon can't rewrite it."""
     sysusers, tmpfiles, logrotate, _needrestart = host_files("horaedb", "horae", ["/var/lib/horaedb", "/fast/wal"], "/var/log/horaedb")
     assert [file["apply"] for file in (sysusers, tmpfiles, logrotate)] == ["sysusers", "tmpfiles", "none"]
     assert sysusers["path"] == "/etc/sysusers.d/horaedb.conf"
@@ -75,11 +76,11 @@ def test_host_files() -> None:
     assert logrotate["path"] == "/etc/logrotate.d/horaedb"
     lines = [line.strip() for line in logrotate["content"].splitlines()]
     assert lines[0] == "/var/log/horaedb/horaedb.log {"
-    # The daemon keeps its file open: moved away, it would go on writing to the old one.
+    # The daemon keeps its log open, so after a rename it would continue to write to the old file.
     assert {"copytruncate", "su root horae"} <= set(lines)
 
 
-def test_a_daemon_without_data_lives_in_its_log_directory() -> None:
+def test_a_daemon_without_data_uses_its_log_directory_as_home() -> None:
     sysusers, tmpfiles, *_others = host_files("horaedb-meta-proxy", "p", [], "/var/log/p")
     assert sysusers["content"].endswith(" /var/log/p\n")
     assert tmpfiles["content"].splitlines()[0] == "d /var/log/p 0750 p p -"
@@ -87,8 +88,8 @@ def test_a_daemon_without_data_lives_in_its_log_directory() -> None:
 
 @pytest.mark.parametrize("unit", ["horaedb.service", "horaedb-meta-proxy.service", "horaemeta.service", "haproxy.service"])
 def test_needrestart_leaves_the_daemons_alone(unit: str) -> None:
-    """The loop is needrestart's own."""
+    """The Perl loop is taken from needrestart."""
     snippets = "".join(host_files(name, "u", [], "/l")[-1]["content"] for name in ("horaedb", "horaemeta"))
     loop = 'my $restart = 1; foreach my $re (keys %%{$nrconf{override_rc}}) { $restart = 0 if "%s" =~ /$re/ } print $restart' % unit
-    ran = subprocess.run(["perl", "-we", "our %nrconf; " + snippets + loop], capture_output=True, text=True, check=True)
-    assert (ran.stdout, ran.stderr) == ("1" if unit == "haproxy.service" else "0", "")
+    result = subprocess.run(["perl", "-we", "our %nrconf; " + snippets + loop], capture_output=True, text=True, check=True)
+    assert (result.stdout, result.stderr) == ("1" if unit == "haproxy.service" else "0", "")

@@ -1,4 +1,4 @@
-"""What the shell line's answer means; that the line itself sees everything is tested on real hosts (tests/hosts)."""
+"""Interpreting the output of the shell inspection. tests/hosts checks on real hosts that the command itself detects everything."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
 
 
 @pytest.mark.parametrize(("config", "as_it_is"), [("a = 1\n", True), ("a = 2\n", False)])
-def test_whatever_is_not_as_desired_is_the_module_s_to_do(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, config: str, as_it_is: bool) -> None:
-    """Breaks when a daemon keeps a former configuration, and the run says that nothing had to be changed."""
-    host, wanted = FakeHost(tmp_path), options(config, ready=None)
+def test_a_changed_configuration_is_left_to_the_module(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, config: str, as_it_is: bool) -> None:
+    """Otherwise the daemon keeps its old configuration while the run reports no change."""
+    host, desired_options = FakeHost(tmp_path), options(config, ready=None)
     monkeypatch.setattr("os.fsync", lambda _descriptor: None)
     converge(host, options(ready=None))
-    found = inspect.found(host, from_options(wanted))
-    monkeypatch.setattr(inspect, "found", lambda _seen, _desired: found)
+    host_state = inspect.found(host, from_options(desired_options))
+    monkeypatch.setattr(inspect, "found", lambda _seen, _desired: host_state)
     monkeypatch.setattr(shell_inspection.service_run, "outcome", lambda *_: {"changed": False})
-    assert (shell_inspection.unchanged(from_options(wanted), wanted, "over") is not None) is as_it_is
+    assert (shell_inspection.unchanged(from_options(desired_options), desired_options, "over") is not None) is as_it_is
 
 
-def test_what_a_dead_run_left_at_work_is_not_taken_for_done() -> None:
+def test_a_host_still_busy_from_an_interrupted_run_raises_not_seen() -> None:
     with pytest.raises(shell_inspection.NotSeen):
         shell_inspection._Seen(from_options(options()), "busy\nover")
