@@ -6,8 +6,9 @@ minor_changes:
   - site.yml - changes HTTP ports, the members' client port and their names in a rolling restart.
   - site.yml - the first run of this release restarts the keepers and the data nodes once, and also members that run in containers.
   - site.yml - a first deployment is faster, and all playbooks print fewer tasks.
+  - playbooks - compress a program once instead of once for each host, if ssh compresses as in Ansible's default.
   - cluster, shard - new modules that create further clusters in one HoraeMeta and control the placement of shards.
-  - daemon - has the new options ``start_after``, ``product`` and ``state=staged``, and the new results ``damaged`` and ``kept``.
+  - daemon - has the new options ``start_after``, ``product`` and ``state=staged``, and the new results ``damaged``, ``differs`` and ``kept``.
 bugfixes:
   - site.yml - after a failed first deployment, addresses and other fixed values can be corrected.
   - site.yml - in dynamic topology, restarts data nodes that gave shards away, because HoraeDB may otherwise lose rows.

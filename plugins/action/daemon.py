@@ -24,6 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries
     on_controller,
     os_errors_as_refused,
 )
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.compression import compress_once, is_compressing
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, Fetching, source_of
@@ -146,13 +147,14 @@ class ActionModule(ActionBase):
     def _send_program(self, args: Dict[str, Any], source: Artifact) -> Dict[str, Any]:
         with _hinting(args):
             local = source.local()
-        return self._send(args["binary"], local)
+            archive = compress_once(local, source.sha256()) if is_compressing(self._connection) else None
+        return self._send(args["binary"], local, archive)
 
-    def _send(self, option: Dict[str, Any], local: pathlib.Path) -> Dict[str, Any]:
+    def _send(self, option: Dict[str, Any], local: pathlib.Path, compressed: Optional[pathlib.Path] = None) -> Dict[str, Any]:
         shell = self._connection._shell
         folder = shell.tmpdir or self._make_tmp_path()
-        remote = shell.join_path(folder, "binary")
-        self._transfer_file(str(local), remote)
+        remote = shell.join_path(folder, "binary.gz" if compressed else "binary")
+        self._transfer_file(str(compressed or local), remote)
         self._fixup_perms2((folder, remote))
         return dict(option, path=remote, size=local.stat().st_size)
 

@@ -58,7 +58,7 @@ options:
         elements: str
         default: []
       path:
-        description: Path of the copied binary on the host. Set by the action plugin.
+        description: Path of the copied binary on the host, which ends with C(.gz) if it is compressed. Set by the action plugin.
         type: path
       size:
         description: Size of the binary in bytes. Set by the action plugin.

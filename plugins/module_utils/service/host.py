@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import grp
+import gzip
 import os
 import pwd
 import select
@@ -15,6 +16,7 @@ import signal
 import stat as modes
 import subprocess
 import time
+import zlib
 from dataclasses import dataclass
 from typing import IO, Any, Callable, ContextManager, List, Optional, Protocol, Sequence
 
@@ -180,9 +182,13 @@ class TargetHost:
             stream.write(data)
 
     def copy(self, source: str, path: str, mode: int, group: str) -> str:
-        """Copy a file and return the digest of the written data, so that the file can't change between the check and its use."""
-        with open(source, "rb") as reader, self._replacing(path, mode, group) as writer:
-            return digest.sha256_of_stream(reader, writer.write)
+        """Copy a file, or unpack a .gz file. Return the digest of the written data, so that the file can't change between the check and its use."""
+        open_source: Callable[..., Any] = gzip.open if source.endswith(".gz") else open
+        try:
+            with open_source(source, "rb") as reader, self._replacing(path, mode, group) as writer:
+                return digest.sha256_of_stream(reader, writer.write)
+        except (EOFError, gzip.BadGzipFile, zlib.error) as error:
+            raise Refused("%s was damaged on its way to this host: %s. Run it again." % (os.path.basename(path), error)) from error
 
     def hardlink(self, source: str, path: str) -> None:
         temporary = atomic_write.beside(path)

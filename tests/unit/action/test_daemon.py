@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import json
 import os
@@ -15,6 +16,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.action.daemon import ActionModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import compression
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 
 from tests.support.oci import docker_archive
@@ -31,6 +33,12 @@ class Shell:
 
 class Connection:
     _shell = Shell()
+    ssh_args = None
+
+    def get_option(self, name):
+        if self.ssh_args is None:
+            raise KeyError(name)
+        return self.ssh_args
 
 
 class Task:
@@ -132,6 +140,29 @@ def test_a_binary_is_sent_only_when_the_host_needs_it(program: pathlib.Path) -> 
     assert action.run(task_vars={})["changed"] is True
     assert action.sent == ["%s -> /tmp/ansible/binary" % program]
     assert [call["binary"].get("path") for call in action.executed] == [None, "/tmp/ansible/binary"]
+
+
+@pytest.mark.parametrize(
+    ("ssh_args", "name"),
+    [("-C -o ControlMaster=auto", "binary.gz"), ("-o compression=yes", "binary.gz"), ("-o ControlPath=/tmp/x-C", "binary"), ("", "binary")],
+)
+def test_a_binary_is_compressed_only_if_ssh_would_compress_it(monkeypatch, program, ssh_args, name):
+    monkeypatch.setattr(Connection, "ssh_args", ssh_args)
+    action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, DONE])
+    action.run(task_vars={})
+    local, remote = action.sent[0].split(" -> ")
+    content = pathlib.Path(local).read_bytes()
+    assert (gzip.decompress(content) if name.endswith(".gz") else content) == b"program"
+    assert (remote, action.executed[1]["binary"]["path"], action.executed[1]["binary"]["size"]) == ("/tmp/ansible/" + name, remote, 7)
+
+
+def test_a_binary_of_several_parts_is_compressed_once(monkeypatch, program, tmp_path):
+    monkeypatch.setattr(compression, "_PART", 2)
+    monkeypatch.setattr(compression.constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+    archive = compression.compress_once(program, "digest")
+    program.unlink()
+    assert compression.compress_once(program, "digest") == archive
+    assert gzip.decompress(archive.read_bytes()) == b"program"
 
 
 @pytest.mark.parametrize(("checked", "room", "sent"), [(False, 22, True), (False, 21, False), (True, 22, False)])

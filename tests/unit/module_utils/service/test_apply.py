@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import gzip
 import json
 import pathlib
 import posixpath
@@ -374,6 +375,25 @@ def test_an_uploaded_binary_with_the_wrong_digest_is_refused(host: FakeHost) -> 
     with pytest.raises(Refused, match="digest"):
         service_run.run(host, options())
     assert host.names("/opt/tiny/generations") == []
+
+
+@pytest.mark.parametrize(
+    "damage",
+    [None, lambda data: data[:-9], lambda data: data[:10] + b"\xff" * 20, lambda data: data[:-8] + bytes(8)],
+    ids=["intact", "truncated", "invalid", "wrong checksum"],
+)
+def test_a_compressed_binary_is_unpacked_unless_it_is_damaged(host, damage):
+    host.mkdir("/opt/tiny", 0o750, "root")
+    archive = gzip.compress(b"program ") + gzip.compress(b"1")
+    pathlib.Path(host.at("/tmp/sent.gz")).write_bytes(damage(archive) if damage else archive)
+    wanted = options(binary={**options()["binary"], "path": "/tmp/sent.gz"})
+    if damage:
+        with pytest.raises(Refused, match="damaged"):
+            service_run.run(host, wanted)
+        assert host.names("/opt/tiny/generations") == []
+    else:
+        generation = service_run.run(host, wanted)["running"]
+        assert host.read("/opt/tiny/generations/%s/%s" % (generation, wanted["binary"]["name"])) == b"program 1"
 
 
 # Refusals before anything is touched
