@@ -192,6 +192,7 @@ def test_a_change_is_staged_and_takes_effect_with_state_restarted(tiny: Daemon) 
 def test_a_failed_restart_is_rolled_back_without_leaking_secrets(tiny: Daemon, mode: str, words: str, patience: int) -> None:
     first = tiny.run(password="canary-one")
     message = tiny.fail(mode, "-vvv", "--diff", state="restarted", password="canary-two", ready_timeout=patience)
+    assert "canary" not in tiny.output
     assert re.search(words, message) and "is in place again and ready" in message and '"rolled_back": true' in message
     assert ("boom: this can't work" in message) is (mode == "crash")
     assert "exit status 3" in message or mode == "never"
@@ -213,9 +214,9 @@ def test_a_first_start_that_fails_leaves_nothing_running(tiny: Daemon) -> None:
 
 def test_the_next_run_waits_for_the_module_of_a_killed_controller(tiny: Daemon) -> None:
     def while_it_waits_for_the_daemon(line: str) -> bool:
-        if "TASK [The daemon" in line:
+        if "TASK [Apply the desired state" in line:
             _until(lambda: tiny.pid != "0")
-        return "TASK [The daemon" in line
+        return "TASK [Apply the desired state" in line
 
     assert tiny.run(delay=15, ready_timeout=40, kill_at=while_it_waits_for_the_daemon) is None
     assert "PLAY RECAP" not in tiny.output
@@ -322,7 +323,7 @@ def test_a_binary_url_is_fetched_only_if_the_host_lacks_it(tiny: Daemon) -> None
 def test_a_sudo_user_needs_become_and_the_correct_password(tiny: Daemon) -> None:
     before = untouched(tiny.host)
     sudo_variables = {"ansible_user": "ops-password", "ansible_become": True}
-    assert "password" in tiny.fail(variables=dict(sudo_variables, ansible_become_password="wrong")).lower()
+    assert "password" in tiny.fail(variables=dict(sudo_variables, ansible_become_password="wrong")).lower().replace("ops-password", "")
     assert untouched(tiny.host) == before
     assert "set become to true" in tiny.fail(variables={"ansible_user": "ops-password"})
     result = tiny.run(variables=dict(sudo_variables, ansible_become_password="lab-password"))

@@ -58,7 +58,7 @@ def build(outdir: pathlib.Path, version: str = "2.1.0", flavour: str = "good") -
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("outdir", type=pathlib.Path)
-    parser.add_argument("--version", default="2.1.0", help="what the doubles say they are (default 2.1.0)")
+    parser.add_argument("--version", default="2.1.0", help="the version that the simulators report (default 2.1.0)")
     parser.add_argument("--flavour", choices=FLAVOURS, default="good", help="good, or broken in one way (see README.md)")
     options = parser.parse_args()
     for path in build(options.outdir, options.version, options.flavour).values():

@@ -1,11 +1,11 @@
-- name: One daemon on one host
+- name: Deploy one daemon on one host
   hosts: all
   gather_facts: false
   tasks:
-    - name: The daemon is as the test wants it
+    - name: Apply the desired state
       horaedb.cluster.daemon: "{{ tiny }}"
       register: __result
 
-    - name: Its result
+    - name: Show the result
       ansible.builtin.debug:
         msg: "RESULT {{ __result | to_json }}"

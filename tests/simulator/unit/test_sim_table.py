@@ -3,7 +3,7 @@ from __future__ import annotations
 import pathlib
 import threading
 import time
-from typing import Dict, List, Optional, Tuple
+from typing import Dict, List, Optional
 
 import pytest
 from horaedb.shards import ShardSet
@@ -63,11 +63,6 @@ def test_a_failed_flush_loses_no_rows(tmp_path: pathlib.Path) -> None:
     with pytest.raises(StoreError):
         table.flush()
     assert len(reopen(tmp_path)) == 1
-
-
-def now_and_before(days: float) -> List[Tuple[int, str, float]]:
-    now = int(time.time() * 1000)
-    return [(now, "new", 1.0), (now - int(days * 86400000), "old", 2.0)]
 
 
 def test_opening_a_table_that_is_not_on_this_disk_fails(tmp_path: pathlib.Path) -> None:

@@ -48,7 +48,6 @@ def test_a_result_has_the_message_the_kind_and_the_fields() -> None:
 
 def test_the_documented_failure_kinds_exist() -> None:
     kinds = {cls.kind for cls in exceptions() if issubclass(cls, Failure)} | {errors.OPTION}
-    for path in (PLUGINS / "modules").glob("*.py"):
-        for line in path.read_text(encoding="utf-8").splitlines():
-            if "The kind of failure, for programs" in line:
-                assert {part.partition(")")[0] for part in line.split("V(")[1:]} <= kinds
+    lines = [line for path in (PLUGINS / "modules").glob("*.py") for line in path.read_text(encoding="utf-8").splitlines()]
+    documented = {part.partition(")")[0] for line in lines if "The kind of failure, for programs" in line for part in line.split("V(")[1:]}
+    assert documented and documented <= kinds

@@ -84,7 +84,7 @@ def test_defaults_contain_no_expressions(role: str) -> None:
 def test_main_and_restart_have_entry_points_with_the_same_options(role: str) -> None:
     entries = specs(role)
     restart = (ROOT / "roles" / role / "tasks" / "restart.yml").exists()
-    assert set(entries) == {"main", "restart"} if restart else {"main"}
+    assert set(entries) == ({"main", "restart"} if restart else {"main"})
     assert all(entry["options"] == entries["main"]["options"] for entry in entries.values())
 
 

@@ -263,7 +263,7 @@ def test_an_archive_needs_neither_a_network_nor_skopeo(layout: Layout, tmp_path:
         assert source.local().read_bytes() == CONTENT and source.sha256() == SHA256 and source.remarks() == []
     with pytest.raises(Refused, match="instead of sha256:"):
         named("oci-archive:db.tar@sha256:" + "0" * 64).sha256()
-    with pytest.raises(Refused, match="there is no /opt/db in it; there is"[:24]):
+    with pytest.raises(Refused, match="there is no /opt/db in it"):
         named("oci-archive:db.tar", image_path="/opt/db").sha256()
     assert named("oci-archive:db.tar", checksum="sha256:" + SHA256).local().read_bytes() == CONTENT
 

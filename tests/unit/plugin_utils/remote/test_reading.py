@@ -42,7 +42,7 @@ class Action:
             ["/bin/sh", "-c", command], cwd="/", env={"PATH": "/usr/bin:/bin"}, input=in_data, capture_output=True, check=False, timeout=30
         )
         # With ssh, a broken pipe would mark the host as unreachable.
-        assert process.args and b"Broken pipe" not in process.stderr
+        assert b"Broken pipe" not in process.stderr
         return {"rc": process.returncode, "stdout": process.stdout.decode(), "stderr": process.stderr.decode()}
 
     def _execute_module(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

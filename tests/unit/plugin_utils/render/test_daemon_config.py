@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import tomli_w
 import tomllib
+from ansible_collections.horaedb.cluster.plugins.filter.cluster import to_toml
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import (
     horaedb_config,
     horaemeta_config,
@@ -30,7 +31,7 @@ values = st.recursive(scalars, lambda inner: st.lists(inner, max_size=3) | st.di
 
 @given(st.dictionaries(texts, values, max_size=5))
 def test_any_tree_survives_a_toml_round_trip(tree: dict[str, Any]) -> None:
-    assert tomllib.loads(tomli_w.dumps(tree)) == tree
+    assert tomllib.loads(to_toml(tree)) == tree
 
 
 @pytest.mark.parametrize(
