@@ -161,7 +161,16 @@ def _problems(topology: Topology, observed: Observation, away: Downtimes) -> Ite
     meant = [checks.node_problem(topology, observed, host) for host in away]
     for problem in checks.problems(topology, observed):
         if problem not in meant:
-            yield StatusFinding(ERROR, problem.host, problem.text, REMEDIES.get(problem.kind, ""), problem.kind)
+            yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observed, problem), problem.kind)
+
+
+def _remedy(topology: Topology, observed: Observation, problem: checks.Problem) -> str:
+    if problem.kind == checks.SHARD and observed.silent_nodes:
+        return "Start the data nodes that don't answer first."
+    silent_members = [member.host for member in observed.members if not member.reachable]
+    if problem.kind == checks.SILENT and problem.host in silent_members and 2 * len(silent_members) >= len(topology.members):
+        return "If the members' disks are intact, horaedb.cluster.site starts them. If most disks are lost, run horaedb.cluster.restore."
+    return REMEDIES.get(problem.kind, "")
 
 
 def _downtimes(away: Downtimes, cut_off: bool) -> Iterator[StatusFinding]:

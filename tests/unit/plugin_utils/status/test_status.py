@@ -128,8 +128,16 @@ def test_the_status_works_when_every_host_is_unreachable(world: World) -> None:
     lines = table.lines(report, NOW)
     assert "NOT HEALTHY" in lines[0]
     assert any(line.startswith("PROBLEM  member meta2") and "horaedb.cluster.site" in line for line in lines)
+    assert [finding["host"] for finding in report["findings"] if "horaedb.cluster.restore" in finding["remedy"]] == ["meta1", "meta2", "meta3"]
     assert any("the last metadata backup can't be read" in line for line in lines)
     assert not any("never been saved" in line for line in lines)
+
+
+def test_a_stopped_data_node_does_not_lead_to_a_repair(world):
+    world.diagnose = {"unregisteredShards": sorted(world.nodes["db2"].shards), "unreadyShards": {}}
+    world.nodes["db2"].stop()
+    remedies = {finding["kind"]: finding["remedy"] for finding in status(world)["findings"]}
+    assert set(remedies) == {"silent", "shard"} and "repair" not in " ".join(remedies.values())
 
 
 def test_hosts_excluded_by_limit_are_not_reported_as_unreachable(world: World) -> None:
