@@ -118,7 +118,8 @@ class RunState:
             is_new = result.get("generation") != result.get("current")
             differs = is_new or result.get("stale") or result.get("damaged") or result.get("generation") != result.get("running")
             if is_new if boolean(self.value("operation_may_be_down", False)) else differs:
-                steps = [] if is_new else result.get("steps")
+                is_only_stopped = result.get("running") is None and not result.get("damaged")
+                steps = [] if is_new else ["%s is stopped" % daemon] if is_only_stopped else result.get("steps")
                 changes += steps or ["%s doesn't run its new program or configuration yet" % daemon]
         return changes
 

@@ -4,5 +4,5 @@
   ansible.builtin.fail:
     msg: >-
       {{ inventory_hostname }} differs from the inventory: {{ lookup('horaedb.cluster.run', 'pending_changes') | join(', ') }}. Nothing was restarted.
-      Run horaedb.cluster.site to apply the changes (--check --diff shows them), or revert them in the inventory.
+      Run horaedb.cluster.site, which starts stopped daemons and applies changes; horaedb.cluster.plan lists them.
   when: lookup('horaedb.cluster.run', 'pending_changes') | length > 0

@@ -52,3 +52,8 @@ def test_the_newest_snapshot_is_saved_relative_to_the_operators_directories(monk
     hostvars = {host: {"horaemeta_snapshot": {"snapshot": "/a/1Z.snapshot", "revision": number, "size": 1, "keys": 1}} for number, host in enumerate(HOSTS[:2])}
     newest = state(hostvars=hostvars, horaedb_cluster_backup_dir=folder).newest_snapshot()
     assert (newest["host"], newest["dest"]) == ("meta2", base + "/backups/one-1Z")
+
+
+def test_a_stopped_daemon_is_not_reported_as_a_list_of_steps():
+    result = {"generation": "a", "current": "a", "running": None, "steps": ["start horaedb.service", "make a current"]}
+    assert state(horaedb_result=result).pending_changes() == ["HoraeDB is stopped"]
