@@ -25,6 +25,10 @@
     - name: Save a snapshot on every member
       ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: snapshot}
 
+    - name: Show the name of the snapshot
+      horaedb.cluster.show: {text: "Saved {{ horaemeta_snapshot.snapshot }} on {{ inventory_hostname }}"}
+      when: not ansible_check_mode
+
     # Only hosts with a snapshot are left in this play.
     - name: Copy a snapshot to the controller
       ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: fetch_snapshot}

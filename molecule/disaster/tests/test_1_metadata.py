@@ -69,6 +69,7 @@ def test_wiped_members_are_restored_from_a_backup(
         listing = operator.refused("restore", expect=("horaemeta_restore_from=meta2:/var/backups/horaemeta/", "revision"))
         assert "horaemeta_restore_from=newest" in listing.output.rpartition("Report the state of the cluster]")[2], listing.output
         spoiled, foreign = tmp_path / "spoiled", tmp_path / "foreign"
+        operator.refused("restore", expect=(str(spoiled), "isn't a file on the controller"), **restore_from(spoiled))
         spoiled.write_bytes(backup.read_bytes()[:-5000])
         operator.refused("restore", expect=("checksum is wrong",), **restore_from(spoiled))
         machines.on("meta1").check_output(FOREIGN_SNAPSHOT)

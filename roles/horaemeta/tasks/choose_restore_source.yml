@@ -18,3 +18,15 @@
     msg: "{{ __horaemeta_source.refusal }}"
   when: __horaemeta_source.refusal | length > 0
   run_once: true
+
+- name: Refuse a missing snapshot on the controller
+  ansible.builtin.fail:
+    msg: >-
+      horaemeta_restore_from is {{ __horaemeta_source.path }}, which isn't a file on the controller. No host has been touched. Correct the path, or omit the
+      variable to list the sources on the members.
+  when: not __horaemeta_source.host and __horaemeta_source.path is not file
+  run_once: true
+
+- name: Show the source
+  horaedb.cluster.show: {text: "The source is {{ __horaemeta_source.path }} on {{ __horaemeta_source.host or 'the controller' }}."}
+  run_once: true
