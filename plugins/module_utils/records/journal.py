@@ -269,7 +269,7 @@ def _change(daemon: str, old: Mapping[str, Any], now: Mapping[str, Any]) -> str:
 
 
 def _version(daemon: Mapping[str, Any]) -> str:
-    """Return the version number from a program's version output, which may have several lines."""
+    """Return the version number from a program's version output, or the digest of a build without a version."""
     output = str(daemon.get("version") or "")
-    number = _NUMBER.search(output)
+    number = _NUMBER.search(output) or re.search(r"\(sha256 \w+\)", output)
     return number.group(0) if number else output.replace("\n", " ")

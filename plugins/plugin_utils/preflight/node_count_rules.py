@@ -43,7 +43,7 @@ def _wrong_counts(topology: Topology, wrong: Sequence[int], limit: str) -> Fault
     for count in sorted(set(wrong)) if inventory else ():
         yield (
             hosts_of([member for member in topology.members if member.node_count == count]),
-            "DEFAULT_CLUSTER_NODE_COUNT is %d, and the inventory has %d data nodes; with %s topology it %s the number of data nodes."
+            "the node count is %d, but the inventory has %d data nodes. In %s topology it %s the number of data nodes."
             % (count, inventory, topology.topology_type, limit),
             "Set horaemeta_default_cluster_node_count to %d. The node count of an existing static cluster can't change. In that case, correct the "
             "group horaedb."
