@@ -169,7 +169,7 @@ def _remedy(topology: Topology, observed: Observation, problem: checks.Problem) 
         return "Start the data nodes that don't answer first."
     silent_members = [member.host for member in observed.members if not member.reachable]
     if problem.kind == checks.SILENT and problem.host in silent_members and 2 * len(silent_members) >= len(topology.members):
-        return "If the members' disks are intact, horaedb.cluster.site starts them. If most disks are lost, run horaedb.cluster.restore."
+        return "horaedb.cluster.site starts the stopped members if their disks are intact. If these disks are lost, run horaedb.cluster.restore."
     return REMEDIES.get(problem.kind, "")
 
 

@@ -432,3 +432,8 @@ def test_a_record_write_succeeds_although_its_response_was_lost(cluster: Topolog
     ours, theirs = (Assignment(cluster.cluster, "static", {0: node}, (node,)) for node in ("db1:8831", "db2:8831"))
     assert assignment.write(cluster, ours, 0, 1) and lost == [True]
     assert not assignment.write(cluster, theirs, 0, 1)
+
+
+def test_a_build_without_a_version_is_named_by_its_digest():
+    after = {"m1": {"horaemeta": {"generation": "a", "version": "HoraeMeta Server, no version in the build (sha256 3fd3a1b2c4d5)"}}}
+    assert journal.changes({}, after) == ["horaemeta (sha256 3fd3a1b2c4d5), new on m1"]
