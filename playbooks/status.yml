@@ -14,7 +14,9 @@
       run_once: true
     # Unreachable hosts drop out here, so that the next play reads the cluster from another host.
     - name: Read the services and disks of this host
-      ansible.builtin.raw: "{{ preflight_result.topology_json | horaedb.cluster.status_command(inventory_hostname, horaemeta_snapshot_dir | default(none)) }}"
+      ansible.builtin.raw: >-
+        {{ preflight_result.topology_json | horaedb.cluster.status_command(
+             inventory_hostname, horaemeta_snapshot_dir | normpath if horaemeta_snapshot_dir is defined else none) }}
       register: __status_look
       changed_when: false
       check_mode: false
