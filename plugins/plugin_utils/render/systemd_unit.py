@@ -14,6 +14,7 @@ from typing import Any, Dict, List, Mapping, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container as service_container
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import ACCOUNT_MARK, FURTHER
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import container_unit
 
 SANDBOX = (
     "NoNewPrivileges=yes",
@@ -85,7 +86,7 @@ def service_unit(
         variables = container.get("environment") or ()
         options = [*(["--workdir=" + directory] if directory else []), *(container.get("options") or ())]
         identity, confinement = [], ["UMask=0027"]
-        start = service_container.service_lines(engine, container["name"], user, group, command, writable, variables, limit_nofile, options)
+        start = container_unit.service_lines(engine, container["name"], user, group, command, writable, variables, limit_nofile, options)
     unit: List[str] = [
         "[Unit]",
         "Description=%s" % description,
