@@ -83,7 +83,7 @@ def document(
     # An interrupted repair must be completed first, even before a downtime ends.
     cut_off = topology.static and entry is not None and entry.topology_type != "static"
     findings = [
-        *_problems(topology, observed, away),
+        *_problems(topology, observed, away, looks),
         *_downtimes(away, cut_off),
         *_moves(topology, observed, bool(schedule.get("frozen"))),
         *_hosts(looks),
@@ -156,21 +156,28 @@ def _away(topology: Topology, observed: Observation) -> Downtimes:
     return {host: one for host, one in sorted(noted.items()) if topology.static or topology.node(host)}
 
 
-def _problems(topology: Topology, observed: Observation, away: Downtimes) -> Iterator[StatusFinding]:
+def _problems(topology: Topology, observed: Observation, away: Downtimes, looks: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
     # A node in a planned downtime isn't a problem. Shards that no node serves are reported separately.
     meant = [checks.node_problem(topology, observed, host) for host in away]
     for problem in checks.problems(topology, observed):
         if problem not in meant:
-            yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observed, problem), problem.kind)
+            yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observed, problem, looks), problem.kind)
 
 
-def _remedy(topology: Topology, observed: Observation, problem: checks.Problem) -> str:
+def _remedy(topology: Topology, observed: Observation, problem: checks.Problem, looks: Mapping[str, Optional[HostLook]]) -> str:
     if problem.kind == checks.SHARD and observed.silent_nodes:
         return "Start the data nodes that don't answer first."
-    silent_members = [member.host for member in observed.members if not member.reachable]
-    if problem.kind == checks.SILENT and problem.host in silent_members and 2 * len(silent_members) >= len(topology.members):
+    silent = [member for member in topology.members if (state := observed.member(member.host)) and not state.reachable]
+    if problem.kind != checks.SILENT or problem not in [checks.member_problem(topology, observed, member.host) for member in silent]:
+        return REMEDIES.get(problem.kind, "")
+    # The directory of a member that isn't installed yet is missing too.
+    missing = {m.host: m.data_dir for m in silent if _service(looks, m.host, "horaemeta") and not _disk(looks, m.host, m.data_dir)}
+    if problem.host in missing:
+        playbook = "restore" if 2 * len(missing) >= len(topology.members) else "replace_member"
+        return "Its data directory %s is missing. Mount the disk, or run horaedb.cluster.%s if it is lost." % (missing[problem.host], playbook)
+    if 2 * len(silent) >= len(topology.members):
         return "horaedb.cluster.site starts the stopped members if their disks are intact. If these disks are lost, run horaedb.cluster.restore."
-    return REMEDIES.get(problem.kind, "")
+    return "Check its log on that host. horaedb.cluster.site starts a stopped member. If its disk is lost, run horaedb.cluster.replace_member."
 
 
 def _downtimes(away: Downtimes, cut_off: bool) -> Iterator[StatusFinding]:
@@ -236,8 +243,9 @@ def _drift(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
 def _snapshots(snapshot: Optional[Mapping[str, Any]], known: bool, looks: Mapping[str, Optional[HostLook]], now: datetime) -> Iterator[StatusFinding]:
     remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups."
     if snapshot is None and not known:
+        snapshot_dir = next((look.snapshot_dir for look in looks.values() if look and look.snapshot_dir), "horaemeta_snapshot_dir")
         what = "without a leader, the time of the last metadata backup can't be read"
-        yield StatusFinding(WARNING, None, what, "The snapshots are in horaemeta_snapshot_dir on the members.", "snapshot")
+        yield StatusFinding(WARNING, None, what, "The snapshots are in %s on the members." % snapshot_dir, "snapshot")
     elif snapshot is None:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata has never been saved", remedy, "snapshot")
     elif (days := (now - journal.time_of(snapshot["at"])).days) >= OLD_SNAPSHOT_DAYS:

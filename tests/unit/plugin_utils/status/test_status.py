@@ -133,6 +133,18 @@ def test_the_status_works_when_every_host_is_unreachable(world: World) -> None:
     assert not any("never been saved" in line for line in lines)
 
 
+@pytest.mark.parametrize(
+    ("stopped", "emptied", "playbook"),
+    [(["meta3"], [], "replace_member"), (["meta3"], ["meta3"], "replace_member"), (["meta2", "meta3"], ["meta2", "meta3"], "restore")],
+)
+def test_a_missing_data_directory_of_a_member_is_named_with_its_remedy(world, stopped, emptied, playbook):
+    for host in stopped:
+        world.members[host].stop()
+    looks = {host: replace(LOOK, disks={}) if host in emptied else LOOK for host in world.topology.hosts}
+    [remedy] = [finding["remedy"] for finding in status(world, looks)["findings"] if (finding["kind"], finding["host"]) == ("silent", "meta3")]
+    assert ("/var/lib/horaemeta" in remedy, "horaedb.cluster." + playbook in remedy) == (bool(emptied), True)
+
+
 def test_a_stopped_data_node_does_not_lead_to_a_repair(world):
     world.diagnose = {"unregisteredShards": sorted(world.nodes["db2"].shards), "unreadyShards": {}}
     world.nodes["db2"].stop()
