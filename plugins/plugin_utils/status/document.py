@@ -172,12 +172,13 @@ def _remedy(topology: Topology, observed: Observation, problem: checks.Problem, 
         return REMEDIES.get(problem.kind, "")
     # The directory of a member that isn't installed yet is missing too.
     missing = {m.host: m.data_dir for m in silent if _service(looks, m.host, "horaemeta") and not _disk(looks, m.host, m.data_dir)}
+    replacement = "replace_member -e horaemeta_replace=%s" % problem.host
     if problem.host in missing:
-        playbook = "restore" if 2 * len(missing) >= len(topology.members) else "replace_member"
+        playbook = "restore" if 2 * len(missing) >= len(topology.members) else replacement
         return "Its data directory %s is missing. Mount the disk, or run horaedb.cluster.%s if it is lost." % (missing[problem.host], playbook)
     if 2 * len(silent) >= len(topology.members):
         return "horaedb.cluster.site starts the stopped members if their disks are intact. If these disks are lost, run horaedb.cluster.restore."
-    return "Check its log on that host. horaedb.cluster.site starts a stopped member. If its disk is lost, run horaedb.cluster.replace_member."
+    return "Check its log on that host. horaedb.cluster.site starts a stopped member. If its disk is lost, run horaedb.cluster.%s" % replacement
 
 
 def _downtimes(away: Downtimes, cut_off: bool) -> Iterator[StatusFinding]:
