@@ -28,24 +28,28 @@ def no_nodes(topology: Topology) -> Faults:
 @rule("count.static")
 def static_count(topology: Topology) -> Faults:
     """Require the exact number of data nodes. If the count is too low, the last nodes stay empty; if it is too high, no shard is ever assigned (measured)."""
-    if topology.static:
-        yield from _wrong_counts(topology, [m.node_count for m in topology.members if m.node_count != len(topology.nodes)], "must be")
+    for count, hosts in _node_counts(topology):
+        if topology.static and count != len(topology.nodes):
+            yield (
+                hosts,
+                "the node count is %d, but the group horaedb has %d data nodes. In static topology they must be equal." % (count, len(topology.nodes)),
+                "If the group is right, set horaemeta_default_cluster_node_count to %d. Otherwise correct the group: a static cluster can't gain or lose "
+                "data nodes." % len(topology.nodes),
+            )
 
 
 @rule("count.dynamic")
 def dynamic_count(topology: Topology) -> Faults:
-    if not topology.static:
-        yield from _wrong_counts(topology, [m.node_count for m in topology.members if m.node_count > len(topology.nodes)], "must be at most")
+    for count, hosts in _node_counts(topology):
+        if not topology.static and count > len(topology.nodes):
+            yield (
+                hosts,
+                "the node count is %d, but the group horaedb has only %d data nodes. HoraeMeta would never assign a shard." % (count, len(topology.nodes)),
+                "Set horaemeta_default_cluster_node_count to %d, or add data nodes to the group." % len(topology.nodes),
+            )
 
 
-def _wrong_counts(topology: Topology, wrong: Sequence[int], limit: str) -> Faults:
-    inventory = len(topology.nodes)
-    for count in sorted(set(wrong)) if inventory else ():
-        yield (
-            hosts_of([member for member in topology.members if member.node_count == count]),
-            "the node count is %d, but the inventory has %d data nodes. In %s topology it %s the number of data nodes."
-            % (count, inventory, topology.topology_type, limit),
-            "Set horaemeta_default_cluster_node_count to %d. The node count of an existing static cluster can't change. In that case, correct the "
-            "group horaedb."
-            % inventory,
-        )
+def _node_counts(topology: Topology) -> list[tuple[int, Sequence[str]]]:
+    """Return each configured node count with its members' hosts. Empty without data nodes, which inventory.nodes reports."""
+    counts = sorted({member.node_count for member in topology.members}) if topology.nodes else []
+    return [(count, hosts_of([member for member in topology.members if member.node_count == count])) for count in counts]
