@@ -3,9 +3,8 @@
 horaemeta_binary: docker://apache/horaemeta-server:v2.1.0
 horaedb_binary: docker://apache/horaedb-server:v2.1.0
 
+# Neither value can be changed later, and a static cluster can't get more data nodes: docs/planning.md
 horaemeta_topology_type: static
-# Must equal the number of data nodes in hosts.yml. You can't add data nodes to a static cluster later.
-horaemeta_default_cluster_node_count: 3
 horaemeta_default_cluster_shard_total: 8
 
 # Only the cluster's hosts reach HoraeMeta, which has no passwords. For users, HTTPS and a list of clients, see docs/security.md.
