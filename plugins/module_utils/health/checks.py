@@ -288,7 +288,9 @@ class _Shards:
                 yield SHARD, "mapped to %s" % self._named(names[0])
             elif node.host != self.without and shard not in self.lost:
                 yield from self._unserved(shard, node)
-                yield from self._diagnosed(shard)
+                # HoraeMeta's diagnosis of a stopped node only repeats that it doesn't answer.
+                if node.host not in self.seen.silent_nodes:
+                    yield from self._diagnosed(shard)
 
     def _unmapped(self, shard: int) -> Tuple[str, str]:
         holders = self._holders(shard)

@@ -35,7 +35,7 @@ REMEDIES = {
     checks.LEADER: "An election takes up to 16 s. Run this again.",
     checks.CLUSTER: "Check HoraeMeta's log on the leader. If the inventory doesn't match the cluster, preflight names the variable to change.",
     checks.NODE: "Check HoraeDB's log on that host. horaedb.cluster.site starts stopped daemons.",
-    checks.SHARD: "A shard opens within seconds, so run this again. If the problem remains, run horaedb.cluster.repair.",
+    checks.SHARD: "This is normal for a few seconds after a restart or an election. If it remains, run horaedb.cluster.repair.",
     checks.FORGOTTEN: "Run horaedb.cluster.repair.",
 }
 # Preflight refuses these playbooks during a planned downtime.
@@ -166,7 +166,9 @@ def _problems(topology: Topology, observed: Observation, away: Downtimes, looks:
 
 def _remedy(topology: Topology, observed: Observation, problem: checks.Problem, looks: Mapping[str, Optional[HostLook]]) -> str:
     if problem.kind == checks.SHARD and observed.silent_nodes:
-        return "Start the data nodes that don't answer first."
+        return "This is normal for a few seconds after an election. Start the data nodes that don't answer, and check again."
+    if problem.kind == checks.SILENT and problem.host is None:
+        return "These tables are unavailable. horaedb.cluster.site starts a stopped data node."
     silent = [member for member in topology.members if (state := observed.member(member.host)) and not state.reachable]
     if problem.kind != checks.SILENT or problem not in [checks.member_problem(topology, observed, member.host) for member in silent]:
         return REMEDIES.get(problem.kind, "")
@@ -252,7 +254,7 @@ def _snapshots(snapshot: Optional[Mapping[str, Any]], known: bool, looks: Mappin
     elif (days := (now - journal.time_of(snapshot["at"])).days) >= OLD_SNAPSHOT_DAYS:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata was last saved %d days ago" % days, remedy, "snapshot")
     elif folder := _folder_without(snapshot, looks):
-        yield StatusFinding(WARNING, snapshot["host"], "the last snapshot of the metadata is no longer in %s" % folder, remedy, "snapshot")
+        yield StatusFinding(WARNING, snapshot["host"], "the last snapshot of the metadata is no longer in %s, here or on another member" % folder, remedy, "snapshot")
 
 
 def _folder_without(snapshot: Mapping[str, Any], looks: Mapping[str, Optional[HostLook]]) -> str:

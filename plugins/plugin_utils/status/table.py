@@ -42,7 +42,8 @@ def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
         text.append("running operation: %s" % Operation.from_dict(document["operation"]))
     entries = [JournalEntry.from_json(json.dumps(entry)) for entry in document["journal"]]
     text += (["journal:"] if entries else []) + ["  " + line for entry in entries for line in entry.lines()]
-    if document["snapshot"]:
+    # A finding about the snapshot replaces this line.
+    if document["snapshot"] and not any(finding["kind"] == "snapshot" for finding in document["findings"]):
         snapshot = TakenSnapshot(**document["snapshot"])
         text.append("last snapshot of the metadata: %s ago, on %s" % (snapshot.age(now), snapshot.host))
     return text + (["query:  %s" % query(document["endpoint"], document.get("needs_login", False))] if document["endpoint"] else [])

@@ -145,11 +145,13 @@ def test_a_missing_data_directory_of_a_member_is_named_with_its_remedy(world, st
     assert ("/var/lib/horaemeta" in remedy, "horaedb.cluster." + playbook in remedy) == (bool(emptied), True)
 
 
-def test_a_stopped_data_node_does_not_lead_to_a_repair(world):
-    world.diagnose = {"unregisteredShards": sorted(world.nodes["db2"].shards), "unreadyShards": {}}
+@pytest.mark.parametrize(("unregistered", "kinds"), [("db2", ["silent", "silent"]), ("db3", ["silent", "silent", "shard"])])
+def test_a_stopped_data_node_does_not_lead_to_a_repair(world, unregistered, kinds):
+    world.diagnose = {"unregisteredShards": sorted(world.nodes[unregistered].shards), "unreadyShards": {}}
     world.nodes["db2"].stop()
-    remedies = {finding["kind"]: finding["remedy"] for finding in status(world)["findings"]}
-    assert set(remedies) == {"silent", "shard"} and "repair" not in " ".join(remedies.values())
+    findings = status(world)["findings"]
+    assert [finding["kind"] for finding in findings] == kinds
+    assert not any("repair" in finding["remedy"] for finding in findings)
 
 
 def test_hosts_excluded_by_limit_are_not_reported_as_unreachable(world: World) -> None:
@@ -264,7 +266,9 @@ def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, hosts):
             (folder / name).touch()
         command = host_look.command(world.topology, host, str(folder))
         looks[host] = replace(host_look.parse(subprocess.run(["sh"], input=command, capture_output=True, text=True, check=True).stdout), services={}, disks={})
-    assert [(finding["kind"], finding["host"]) for finding in status(world, looks)["findings"]] == [("snapshot", host) for host in hosts]
+    report = status(world, looks)
+    assert [(finding["kind"], finding["host"]) for finding in report["findings"]] == [("snapshot", host) for host in hosts]
+    assert any(line.startswith("last snapshot") for line in table.lines(report, NOW)) == (not hosts)
 
 
 def test_data_nodes_are_not_called_healthy_without_a_shard_map(world):
