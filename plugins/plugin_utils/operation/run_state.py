@@ -111,16 +111,20 @@ class RunState:
         return dict(plain(next(moves, {})))
 
     def pending_changes(self) -> list[str]:
-        """The changes that a restart would apply on this host, from the roles' results in check mode."""
+        """One sentence for each daemon on this host that is stopped or has a pending change, from the roles' results in check mode."""
+        host = self._variables["inventory_hostname"]
         changes: list[str] = []
         for daemon in ("HoraeMeta", "HoraeDB"):
             result = self.value(daemon.lower() + "_result", {})
             is_new = result.get("generation") != result.get("current")
             differs = is_new or result.get("stale") or result.get("damaged") or result.get("generation") != result.get("running")
-            if is_new if boolean(self.value("operation_may_be_down", False)) else differs:
-                is_only_stopped = result.get("running") is None and not result.get("damaged")
-                steps = [] if is_new else ["%s is stopped" % daemon] if is_only_stopped else result.get("steps")
-                changes += steps or ["%s doesn't run its new program or configuration yet" % daemon]
+            if not (is_new if boolean(self.value("operation_may_be_down", False)) else differs):
+                continue
+            if not is_new and result.get("running") is None and not result.get("damaged"):
+                changes.append("%s is stopped on %s" % (daemon, host))
+            else:
+                steps = ", ".join(() if is_new else result.get("steps") or ()) or "it doesn't run its new program or configuration yet"
+                changes.append("%s on %s differs from the inventory: %s" % (daemon, host, steps))
         return changes
 
     def excluded_running_hosts(self) -> list[str]:

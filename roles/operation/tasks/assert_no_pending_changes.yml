@@ -3,6 +3,6 @@
 - name: Refuse pending changes
   ansible.builtin.fail:
     msg: >-
-      {{ inventory_hostname }} differs from the inventory: {{ lookup('horaedb.cluster.run', 'pending_changes') | join(', ') }}. Nothing was restarted.
+      {{ lookup('horaedb.cluster.run', 'pending_changes') | join('. ') }}. Nothing was restarted.
       Run horaedb.cluster.site, which starts stopped daemons and applies changes; horaedb.cluster.plan lists them.
   when: lookup('horaedb.cluster.run', 'pending_changes') | length > 0

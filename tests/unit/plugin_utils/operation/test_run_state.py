@@ -56,4 +56,5 @@ def test_the_newest_snapshot_is_saved_relative_to_the_operators_directories(monk
 
 def test_a_stopped_daemon_is_not_reported_as_a_list_of_steps():
     result = {"generation": "a", "current": "a", "running": None, "steps": ["start horaedb.service", "make a current"]}
-    assert state(horaedb_result=result).pending_changes() == ["HoraeDB is stopped"]
+    [change] = state(horaedb_result=result, inventory_hostname="db1").pending_changes()
+    assert "stopped" in change and "db1" in change and "differs" not in change and "current" not in change
