@@ -61,7 +61,8 @@ def on_controller(src: str, find_needle: FindNeedle) -> str:
     try:
         return str(find_needle("files", src))
     except AnsibleError:
-        raise Refused("the file %s doesn't exist on the controller. Relative paths start in %s." % (src, os.getcwd())) from None
+        hint = "" if os.path.isabs(os.path.expanduser(src)) else " Relative paths start in %s." % os.getcwd()
+        raise Refused("the file %s doesn't exist on the controller.%s" % (src, hint)) from None
 
 
 @contextlib.contextmanager

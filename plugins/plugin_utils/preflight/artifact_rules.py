@@ -37,8 +37,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_sta
 
 
 @rule("artifact.binary")
-def refused_binary(role: str, hosts: Sequence[str], refused: Refused) -> Faults:
-    yield hosts, str(refused), "Correct %s_binary or %s_checksum." % (role, role)
+def refused_binary(role: str, hosts: Sequence[str], refused: Refused, uses_checksum: bool = False) -> Faults:
+    yield hosts, str(refused), "Correct %s_binary%s." % (role, " or %s_checksum" % role if uses_checksum else "")
 
 
 @rule("artifact.source", WARNING)
@@ -59,7 +59,7 @@ def problems(
                 with os_errors_as_refused():
                     path, remarks = _program(role, binary, find_needle, fetching_of(read.of(users[0], FETCHING)))
             except Refused as refused:
-                findings += refused_binary(role, users, refused)
+                findings += refused_binary(role, users, refused, uses_checksum=bool(binary["checksum"]) or "://" in binary["src"])
                 continue
             findings += doubtful_source(role, users, remarks)
             if path:
