@@ -7,7 +7,13 @@
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
-    __step: {name: Choose the source for the restore, groups: [horaemeta], role: horaemeta, tasks: choose_restore_source, only_checks: true}
+    __step:
+      name: Choose the source for the restore
+      groups: [horaemeta]
+      role: horaemeta
+      tasks: choose_restore_source
+      only_checks: true
+      last_message: "{{ __horaemeta_source.refusal | default('') }}"
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:

@@ -187,16 +187,17 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
         # Make the path absolute, because `copy` would search in the role.
         return {"host": "", "path": os.path.join(os.environ.get("PWD", ""), os.path.expanduser(wanted or "")), "refusal": ""}
     if not names:
-        why = "no member has anything to restore from. No host has been touched. Name a snapshot on the controller:"
-        return {"host": "", "path": "", "refusal": why + "\n  -e horaemeta_restore_from=PATH"}
+        why = "no member has anything to restore from. No host has been touched."
+        return {"host": "", "path": "", "refusal": why + " Name a snapshot on the controller with -e horaemeta_restore_from=PATH"}
     lines = [
         "  -e horaemeta_restore_from=%s    revision %d, %d keys, written %s" % (name, source["revision"], source["keys"], source["changed"])
         for name, (_host, source) in names.items()
     ]
     end = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"
     # The journal keeps only the first line.
-    headline = "%s. No host has been touched. Run the playbook again with one of these options." % begin
-    return {"host": "", "path": "", "refusal": "\n".join([headline, "The source with the most changes comes first:", *lines, end])}
+    headline = "%s. No host has been touched." % begin
+    advice = "Run the playbook again with one of these options. The source with the most changes comes first:"
+    return {"host": "", "path": "", "refusal": "\n".join([headline, advice, *lines, end])}
 
 
 def hosts_of_other_groups(groups: Mapping[str, list[str]], members: str, nodes: str) -> list[dict[str, str]]:

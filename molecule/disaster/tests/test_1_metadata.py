@@ -67,7 +67,8 @@ def test_wiped_members_are_restored_from_a_backup(
         operator.refused("site", expect=("[data.members-empty]", "db1, db2, db3 hold data"))
         # The message lists the available snapshots. A truncated or unrelated file changes nothing.
         listing = operator.refused("restore", expect=("horaemeta_restore_from=meta2:/var/backups/horaemeta/", "revision"))
-        assert "horaemeta_restore_from=newest" in listing.output.rpartition("Report the state of the cluster]")[2], listing.output
+        before_end, _task, end = listing.output.rpartition("Report the state of the cluster]")
+        assert "horaemeta_restore_from=newest" in end and "horaemeta_restore_from=newest" not in before_end, listing.output
         spoiled, foreign = tmp_path / "spoiled", tmp_path / "foreign"
         operator.refused("restore", expect=(str(spoiled), "isn't a file on the controller"), **restore_from(spoiled))
         spoiled.write_bytes(backup.read_bytes()[:-5000])

@@ -15,7 +15,7 @@
 
 - name: Require a source for the restore
   ansible.builtin.fail:
-    msg: "{{ __horaemeta_source.refusal }}"
+    msg: "{{ __horaemeta_source.refusal.splitlines()[0] }}"
   when: __horaemeta_source.refusal | length > 0
   run_once: true
 
