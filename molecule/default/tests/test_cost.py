@@ -45,7 +45,7 @@ def test_the_first_deployment_is_within_its_budget(cluster: Cluster) -> None:
 def test_a_run_without_changes_is_within_its_budget(cluster: Cluster, operator: Operator) -> None:
     """Breaks when site.yml runs a module although a shell command has found no change, more than two for the cluster, or an additional task."""
     run = operator.deploy()
-    assert run.changed == 0, run.output
+    assert run.changed == 0 and run.output.count("\nSuccess: ") == 1, run.output
     assert_within(run.executions, 0, 0, cluster)
     tasks = {host: counts["ok"] + counts["skipped"] for host, counts in run.recap.items()}
     assert sum(tasks.values()) <= TASKS, tasks

@@ -14,7 +14,7 @@ HOSTS = ["meta1", "meta2", "db1"]
 def state(endpoint="proxy", hosts=HOSTS, **variables):
     topology = {"cluster": "one", "meta_endpoint": endpoint, "members": MEMBERS, "nodes": [{"host": "db1"}]}
     preflight = {"topology": topology, "topology_json": json.dumps(topology), "configurations": {}, "down": ["meta2"], "silent_nodes": []}
-    play = {"ansible_play_hosts_all": hosts, "ansible_play_hosts": hosts, "ansible_check_mode": False}
+    play = {"ansible_play_hosts_all": hosts, "ansible_play_hosts": hosts, "ansible_check_mode": False, "inventory_hostname": "db1"}
     return RunState({"hostvars": {}, "groups": {"horaemeta": HOSTS[:2]}, "preflight_result": preflight, **play, **variables}, lambda value: value)
 
 
@@ -56,5 +56,5 @@ def test_the_newest_snapshot_is_saved_relative_to_the_operators_directories(monk
 
 def test_a_stopped_daemon_is_not_reported_as_a_list_of_steps():
     result = {"generation": "a", "current": "a", "running": None, "steps": ["start horaedb.service", "make a current"]}
-    [change] = state(horaedb_result=result, inventory_hostname="db1").pending_changes()
+    [change] = state(horaedb_result=result).pending_changes()
     assert "stopped" in change and "db1" in change and "differs" not in change and "current" not in change
