@@ -45,7 +45,7 @@ def dynamic_count(topology: Topology) -> Faults:
             yield (
                 hosts,
                 "the node count is %d, but the group horaedb has only %d data nodes. HoraeMeta would never assign a shard." % (count, len(topology.nodes)),
-                "Set horaemeta_default_cluster_node_count to %d, or add data nodes to the group." % len(topology.nodes),
+                "Set horaemeta_default_cluster_node_count to at most %d, or add data nodes to the group." % len(topology.nodes),
             )
 
 
