@@ -108,7 +108,7 @@ class Etcd:
 
     def status(self) -> Status:
         """Return the member's status. Works on learners and without a quorum."""
-        return self._request("/v3/maintenance/status", {}, _status)
+        return self._request("/v3/maintenance/status", {}, _parse_status)
 
     def members(self) -> Tuple[EtcdMember, ...]:
         """The quorum's list of members.
@@ -135,8 +135,8 @@ class Etcd:
 
     def count(self) -> int:
         """Return the number of keys on this member. Works without a quorum."""
-        every = {"key": _base64("\0"), "range_end": _base64("\0"), "count_only": True, "serializable": True}
-        return self._request("/v3/kv/range", every, lambda answer: int(answer.get("count", 0)))
+        body = {"key": _base64("\0"), "range_end": _base64("\0"), "count_only": True, "serializable": True}
+        return self._request("/v3/kv/range", body, lambda answer: int(answer.get("count", 0)))
 
     def get(self, key: str) -> Optional[Stored]:
         return self._request("/v3/kv/range", {"key": _base64(key)}, _first)
@@ -149,7 +149,7 @@ class Etcd:
     def range(self, prefix: str, by_creation: bool = False) -> Dict[str, Stored]:
         """Return all keys that begin with `prefix`, sorted by name or by the time of their creation."""
         order = {"sort_target": "CREATE", "sort_order": "ASCEND"} if by_creation else {}
-        return self._request("/v3/kv/range", {"key": _base64(prefix), "range_end": _base64(_after(prefix)), **order}, _all)
+        return self._request("/v3/kv/range", {"key": _base64(prefix), "range_end": _base64(_prefix_end(prefix)), **order}, _all)
 
     def between(self, first: str, last: str) -> Dict[str, Stored]:
         """Return all keys from `first` to `last`, both included, in their order."""
@@ -169,11 +169,11 @@ class Etcd:
         put = {"request_put": {"key": _base64(key), "value": _base64(value), "lease": str(lease)}}
         return self._request("/v3/kv/txn", _if_unchanged(key, revision, put), lambda answer: answer.get("succeeded") is True)
 
-    def change(self, key: str, changed: Callable[[Optional[str]], Optional[str]]) -> None:
-        """Replace the value with the result of `changed(value)`; None keeps it. Start again if the value has changed in the meantime."""
+    def change(self, key: str, transform: Callable[[Optional[str]], Optional[str]]) -> None:
+        """Replace the value with the result of `transform(value)`; None keeps it. Start again if the value has changed in the meantime."""
         for _race in range(RACES):
             stored = self.get(key)
-            value = changed(stored.value if stored else None)
+            value = transform(stored.value if stored else None)
             if value is None or self.replace(key, value, stored.revision if stored else 0):
                 return
         raise Unreachable(key, "it changed %d times during the attempts to write it" % RACES)
@@ -206,9 +206,9 @@ class Etcd:
         """End a lease and delete its keys."""
         self._request("/v3/lease/revoke", {"ID": str(lease)}, lambda answer: answer["header"])
 
-    def _request(self, path: str, body: Any, read: Callable[[Any], Read]) -> Read:
+    def _request(self, path: str, body: Any, parse: Callable[[Any], Read]) -> Read:
         answer = self._daemon.call("POST", path, body)
-        return understood(answer.url, answer.json(), read)
+        return understood(answer.url, answer.json(), parse)
 
 
 class Patience:
@@ -239,17 +239,17 @@ class Patience:
         self._seconds = 0
 
 
-def through_any(topology: Topology, timeout: float, do: Callable[[Etcd], Done], patience: Optional[Patience] = None) -> Done:
-    """Call `do` with the etcd of the first member that answers. Raises the last member's CallFailed.
+def through_any(topology: Topology, timeout: float, action: Callable[[Etcd], Done], patience: Optional[Patience] = None) -> Done:
+    """Call `action` with the etcd of the first member that answers. Raises the last member's CallFailed.
 
-    Members without a quorum return an error and are skipped too. `do` must be safe to repeat, because a request without an answer may have been carried out.
+    Members without a quorum return an error and are skipped too. `action` must be safe to repeat, because an unanswered request may have been carried out.
     """
     patience = patience or Patience(0)
     while True:
         failure: CallFailed = Unreachable("etcd", "there is no member")
         for member in sorted(topology.members, key=lambda member: member.host in patience.silent):
             try:
-                done = do(Etcd(member.etcd, Client(timeout)))
+                result = action(Etcd(member.etcd, Client(timeout)))
             except CallFailed as error:
                 failure = error
                 if isinstance(error, Unreachable):
@@ -257,12 +257,12 @@ def through_any(topology: Topology, timeout: float, do: Callable[[Etcd], Done], 
             else:
                 patience.silent.discard(member.host)
                 patience.answered()
-                return done
+                return result
         if not patience.again():
             raise failure
 
 
-def _status(answer: Any) -> Status:
+def _parse_status(answer: Any) -> Status:
     return Status(
         member_id=int(answer["header"]["member_id"]),
         leader_id=int(answer.get("leader", 0)),
@@ -297,14 +297,14 @@ def _all(answer: Any) -> Dict[str, Stored]:
     return {base64.b64decode(entry["key"]).decode(): _stored(entry) for entry in answer.get("kvs", [])}
 
 
-def _if_unchanged(key: str, revision: int, then: Any) -> Any:
+def _if_unchanged(key: str, revision: int, operation: Any) -> Any:
     return {
         "compare": [{"key": _base64(key), "target": "MOD", "result": "EQUAL", "mod_revision": str(revision)}],
-        "success": [then],
+        "success": [operation],
     }
 
 
-def _after(prefix: str) -> str:
+def _prefix_end(prefix: str) -> str:
     """Return the first key after all keys with this prefix. Its last character must not be the highest code point."""
     return prefix[:-1] + chr(ord(prefix[-1]) + 1)
 

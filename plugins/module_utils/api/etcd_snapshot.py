@@ -41,35 +41,35 @@ def save(base: str, folder: str, name: str) -> int:
 
 def spare(names: List[str], keep: int) -> List[str]:
     """Return the oldest snapshots beyond `keep`. Files with other names aren't ours."""
-    ours = sorted(name for name in names if NAME.match(name))
-    return ours[: max(0, len(ours) - keep)]
+    snapshots = sorted(name for name in names if NAME.match(name))
+    return snapshots[: max(0, len(snapshots) - keep)]
 
 
 def _write(base: str, write: Callable[[bytes], int]) -> int:
-    digest, size, held = hashlib.sha256(), 0, b""
-    for piece in _pieces(base + SNAPSHOT):
-        write(piece)
-        size += len(piece)
-        held += piece
-        digest.update(held[:-DIGEST])
-        held = held[-DIGEST:]
-    if size <= DIGEST or held != digest.digest():
+    digest, size, tail = hashlib.sha256(), 0, b""
+    for chunk in _read_chunks(base + SNAPSHOT):
+        write(chunk)
+        size += len(chunk)
+        tail += chunk
+        digest.update(tail[:-DIGEST])
+        tail = tail[-DIGEST:]
+    if size <= DIGEST or tail != digest.digest():
         raise Spoiled("%s sent %d bytes that aren't a whole snapshot: their checksum is wrong. Nothing was saved" % (base, size))
     return size
 
 
-def _pieces(url: str) -> Iterator[bytes]:
+def _read_chunks(url: str) -> Iterator[bytes]:
     host, port, path = split(url)
     connection = http.client.HTTPConnection(host, port, timeout=PATIENCE)
     try:
         connection.request("POST", path, b"{}", {"Connection": "close"})
-        answer = connection.getresponse()
-        if answer.status != 200:
-            raise BadAnswer(url, "answered HTTP %d" % answer.status, answer.status)
-        for line in answer:
+        response = connection.getresponse()
+        if response.status != 200:
+            raise BadAnswer(url, "answered HTTP %d" % response.status, response.status)
+        for line in response:
             message = json.loads(line)
             if "result" not in message:
-                raise BadAnswer(url, "stopped with %s" % json.dumps(message)[:300], answer.status)
+                raise BadAnswer(url, "stopped with %s" % json.dumps(message)[:300], response.status)
             yield base64.b64decode(message["result"].get("blob", ""))
     except (OSError, ValueError, http.client.HTTPException) as error:
         raise Unreachable(url, str(error) or type(error).__name__) from error

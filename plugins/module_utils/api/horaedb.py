@@ -28,8 +28,8 @@ class HoraeDB:
 
     def healthy(self) -> bool:
         """Return True if the data node reports that it is ok."""
-        greeting = self._daemon.call("GET", "/").json()
-        return isinstance(greeting, dict) and greeting.get("status") == "ok"
+        document = self._daemon.call("GET", "/").json()
+        return isinstance(document, dict) and document.get("status") == "ok"
 
     def shards(self) -> Dict[int, str]:
         """Return shard -> status, as reported by the data node."""

@@ -71,15 +71,15 @@ class HoraeMeta:
 
     def shard_nodes(self, cluster: str) -> Dict[int, Tuple[str, ...]]:
         """Return shard -> names of its data nodes, with repetitions."""
-        return self._read("POST", "/api/v1/getNodeShards", {"ClusterName": cluster}, _shard_nodes)
+        return self._read("POST", "/api/v1/getNodeShards", {"ClusterName": cluster}, _parse_shard_nodes)
 
     def shard_map(self, cluster: str) -> Tuple[int, Dict[int, Tuple[str, ...]]]:
         """Return the version of the shard map that the leader uses, and the result of shard_nodes()."""
         body = {"ClusterName": cluster}
-        return self._read("POST", "/api/v1/getNodeShards", body, lambda data: (int(data["ClusterTopologyVersion"]), _shard_nodes(data)))
+        return self._read("POST", "/api/v1/getNodeShards", body, lambda data: (int(data["ClusterTopologyVersion"]), _parse_shard_nodes(data)))
 
     def diagnose(self, cluster: str) -> Diagnosis:
-        return self._read("GET", "/debug/diagnose/%s/shards" % cluster, None, _diagnosis)
+        return self._read("GET", "/debug/diagnose/%s/shards" % cluster, None, _parse_diagnosis)
 
     def tables(self, cluster: str, shards: Sequence[int]) -> Dict[int, Tuple[TableEntry, ...]]:
         """Return shard -> its tables. HoraeMeta 2.1.0 always includes shard 0."""
@@ -123,7 +123,7 @@ class HoraeMeta:
 
     def affinities(self, cluster: str) -> Dict[int, int]:
         """Return shard -> number of other shards that its data node may have."""
-        return self._read("GET", "/api/v1/clusters/%s/shardAffinities" % cluster, None, _affinities)
+        return self._read("GET", "/api/v1/clusters/%s/shardAffinities" % cluster, None, _parse_affinities)
 
     def add_affinity(self, cluster: str, shard: int, others: int) -> None:
         """Limit the other shards on a shard's data node, until the next change of leader. HoraeMeta also accepts unknown shards."""
@@ -161,9 +161,9 @@ class HoraeMeta:
             raise answer.bad("answered without success: %s" % error_text(answer))
         return document.get("data")
 
-    def _read(self, method: str, path: str, body: Any, read: Callable[[Any], Read]) -> Read:
+    def _read(self, method: str, path: str, body: Any, parse: Callable[[Any], Read]) -> Read:
         data = self._request(method, path, body)
-        return understood(self._daemon.url + path, data, read)
+        return understood(self._daemon.url + path, data, parse)
 
 
 def _entry(entry: Any) -> ClusterEntry:
@@ -177,20 +177,20 @@ def _entry(entry: Any) -> ClusterEntry:
     )
 
 
-def _shard_nodes(data: Any) -> Dict[int, Tuple[str, ...]]:
-    view: Dict[int, Tuple[str, ...]] = {}
+def _parse_shard_nodes(data: Any) -> Dict[int, Tuple[str, ...]]:
+    shard_map: Dict[int, Tuple[str, ...]] = {}
     for entry in data["NodeShards"] or []:
         shard, node = int(entry["ShardInfo"]["ID"]), str(entry["ShardNode"]["NodeName"])
-        view[shard] = view.get(shard, ()) + ((node,) if node else ())
-    return view
+        shard_map[shard] = shard_map.get(shard, ()) + ((node,) if node else ())
+    return shard_map
 
 
-def _diagnosis(data: Any) -> Diagnosis:
-    unready = {int(shard): "%s on %s" % (e["status"], e["nodeName"]) for shard, e in (data["unreadyShards"] or {}).items()}
+def _parse_diagnosis(data: Any) -> Diagnosis:
+    unready = {int(shard): "%s on %s" % (entry["status"], entry["nodeName"]) for shard, entry in (data["unreadyShards"] or {}).items()}
     return Diagnosis(tuple(sorted(int(shard) for shard in data["unregisteredShards"] or [])), unready)
 
 
-def _affinities(data: Any) -> Dict[int, int]:
+def _parse_affinities(data: Any) -> Dict[int, int]:
     """Read the list that HoraeMeta applies. The other scheduler has a list too."""
     return {int(entry["shardID"]): int(entry["numAllowedOtherShards"]) for entry in data["rebalanced_scheduler"]["Affinities"] or []}
 

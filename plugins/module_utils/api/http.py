@@ -57,10 +57,10 @@ class CallFailed(Failure):
 
     sentence = "%s %s"
 
-    def __init__(self, url: str, why: str) -> None:
-        super().__init__(self.sentence % (url, why))
+    def __init__(self, url: str, reason: str) -> None:
+        super().__init__(self.sentence % (url, reason))
         self.url = url
-        self.why = why
+        self.why = reason
 
 
 class Unreachable(CallFailed):
@@ -70,9 +70,9 @@ class Unreachable(CallFailed):
 
     sentence = "%s: %s"
 
-    def __init__(self, url: str, why: str, not_listening: bool = False, not_sent: bool = False) -> None:
-        """not_listening: the daemon doesn't have the port. not_sent: an error of this host, so the state of the daemon is unknown."""
-        super().__init__(url, why)
+    def __init__(self, url: str, reason: str, not_listening: bool = False, not_sent: bool = False) -> None:
+        """not_listening: the port isn't the daemon's. not_sent: an error of this host, so the state of the daemon is unknown."""
+        super().__init__(url, reason)
         self.not_listening, self.not_sent = not_listening, not_sent
 
 
@@ -87,8 +87,8 @@ class BadAnswer(CallFailed):
 
     kind = "call.bad_answer"
 
-    def __init__(self, url: str, why: str, status: int) -> None:
-        super().__init__(url, why)
+    def __init__(self, url: str, reason: str, status: int) -> None:
+        super().__init__(url, reason)
         self.status = status
 
 
@@ -111,15 +111,15 @@ class Answer:
         try:
             return json.loads(self.body)
         except ValueError:
-            raise self.bad("answered something that isn't JSON: %s" % _shortened(self.text)) from None
+            raise self.bad("answered something that isn't JSON: %s" % _shorten(self.text)) from None
 
     @property
     def strange(self) -> bool:
         """True if the answer seems to come from another program."""
         return self.status in STRANGE or self.body.lstrip()[:1] not in (b"", b"{", b"[")
 
-    def bad(self, why: str) -> BadAnswer:
-        return BadAnswer(self.url, why, self.status)
+    def bad(self, reason: str) -> BadAnswer:
+        return BadAnswer(self.url, reason, self.status)
 
 
 class Client:
@@ -159,9 +159,9 @@ class Client:
                     return send(idle.pop(address))
             return send(http.client.HTTPConnection(host, port, timeout=self._patience()))
         except (OSError, ValueError, http.client.HTTPException) as error:
-            kind = TimedOut if isinstance(error, socket.timeout) else Unreachable
+            error_class = TimedOut if isinstance(error, socket.timeout) else Unreachable
             not_sent = isinstance(error, socket.gaierror) or getattr(error, "errno", None) in LOCAL_ERRORS
-            raise kind(url, self._reason(error), isinstance(error, ConnectionRefusedError), not_sent) from error
+            raise error_class(url, self._reason(error), isinstance(error, ConnectionRefusedError), not_sent) from error
 
     def get(self, url: str) -> Answer:
         return self.call("GET", url)
@@ -174,31 +174,31 @@ class Client:
             raise Unreachable("%s:%d" % (host, port), self._reason(error)) from error
 
     def _answer(self, url: str, connection: http.client.HTTPConnection) -> Answer:
-        wire = connection.sock
-        wire.settimeout(self._patience())
+        sock = connection.sock
+        sock.settimeout(self._patience())
         response = connection.getresponse()
         body: List[bytes] = []
         size = 0
         while size <= MAX_BODY:
             # Since Python 3.13 the read that completes Content-Length closes the response and its socket.
-            piece = b""
+            chunk = b""
             if not response.isclosed():
-                wire.settimeout(self._patience())
-                piece = response.read1(65536)
-            if not piece:
+                sock.settimeout(self._patience())
+                chunk = response.read1(65536)
+            if not chunk:
                 if response.length:
                     raise ValueError("the connection closed before the end of its answer")
                 response.close()
                 return Answer(url, response.status, b"".join(body))
-            body.append(piece)
-            size += len(piece)
+            body.append(chunk)
+            size += len(chunk)
         raise ValueError("its answer is longer than %d bytes" % MAX_BODY)
 
     def _patience(self) -> float:
-        left = self.left()
-        if left <= 0:
+        remaining = self.left()
+        if remaining <= 0:
             raise socket.timeout()
-        return left
+        return remaining
 
     def _reason(self, error: Exception) -> str:
         if isinstance(error, socket.timeout):
@@ -243,7 +243,7 @@ class Daemon:
         keep_alive = self._polled is not None and self._polled.keep_alive
         if not self._former:
             return self._client.call(method, self.url + path, body, headers, keep_alive)
-        strange_answer: Optional[Answer] = None
+        foreign_answer: Optional[Answer] = None
         failures: List[Unreachable] = []
         for url in (self.url, self._former):
             try:
@@ -261,20 +261,20 @@ class Daemon:
                 return answer
             failures.append(Unreachable(answer.url, "another program answers", not_listening=True))
             if url == self.url:
-                strange_answer = answer
+                foreign_answer = answer
         # A daemon may refuse a module's request with such a status, for example an SQL statement, but never a poll.
-        if strange_answer is not None and not self._polled:
-            return strange_answer
+        if foreign_answer is not None and not self._polled:
+            return foreign_answer
         # If the new port couldn't be tried, the daemon may be running there.
         raise failures[0] if failures[0].not_sent else failures[-1]
 
 
-def understood(url: str, document: Any, read: Callable[[Any], Result]) -> Result:
-    """Return `read(document)`. Raises BadAnswer if the document has an unexpected structure."""
+def understood(url: str, document: Any, parse: Callable[[Any], Result]) -> Result:
+    """Return `parse(document)`. Raises BadAnswer if the document has an unexpected structure."""
     try:
-        return read(document)
+        return parse(document)
     except (AttributeError, KeyError, TypeError, ValueError):
-        raise BadAnswer(url, "returned an unknown format: %s" % _shortened(json.dumps(document)), 200) from None
+        raise BadAnswer(url, "returned an unknown format: %s" % _shorten(json.dumps(document)), 200) from None
 
 
 def at_once(jobs: Mapping[Key, Callable[[], Result]], timeout: float) -> Dict[Key, Result]:
@@ -294,9 +294,9 @@ def at_once(jobs: Mapping[Key, Callable[[], Result]], timeout: float) -> Dict[Ke
     threads = [threading.Thread(target=run, args=item, daemon=True) for item in jobs.items()]
     for thread in threads:
         thread.start()
-    end = time.monotonic() + timeout + THREAD_GRACE
+    deadline = time.monotonic() + timeout + THREAD_GRACE
     for thread in threads:
-        thread.join(max(0.0, end - time.monotonic()))
+        thread.join(max(0.0, deadline - time.monotonic()))
     if failures:
         raise failures[0]
     return dict(results)
@@ -316,12 +316,12 @@ def error_text(answer: Answer) -> str:
     try:
         document = json.loads(answer.body)
     except ValueError:
-        return _shortened(answer.text)
+        return _shorten(answer.text)
     if not isinstance(document, dict):
-        return _shortened(answer.text)
+        return _shorten(answer.text)
     parts = [_without_stack(str(document[key])) for key in ("error", "msg", "message") if document.get(key)]
     # etcd's gateway returns the same text as `error` and `message`.
-    return _shortened(": ".join(dict.fromkeys(parts)) or answer.text)
+    return _shorten(": ".join(dict.fromkeys(parts)) or answer.text)
 
 
 def _without_stack(text: str) -> str:
@@ -329,7 +329,7 @@ def _without_stack(text: str) -> str:
     return text.strip().split("\n", 1)[0].strip()
 
 
-def _shortened(text: str) -> str:
+def _shorten(text: str) -> str:
     """Keep the beginning and the end of a long text. HoraeDB's errors begin with what failed and end with the cause."""
     line = " ".join(text.split())
     if len(line) <= LONGEST:

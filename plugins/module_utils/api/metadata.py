@@ -33,17 +33,17 @@ def leader_id(value: bytes) -> int:
 
 def number_field(value: bytes, field_number: int) -> Optional[int]:
     """Return an integer field of a protobuf message, or None if it can't be read."""
-    at = 0
+    offset = 0
     try:
-        while at < len(value):
-            field, at = _varint(value, at)
+        while offset < len(value):
+            field, offset = _varint(value, offset)
             if field & 7 == 0:
-                number, at = _varint(value, at)
+                number, offset = _varint(value, offset)
                 if field >> 3 == field_number:
                     return number
             elif field & 7 == 2:
-                length, at = _varint(value, at)
-                at += length
+                length, offset = _varint(value, offset)
+                offset += length
             else:
                 return None
     except IndexError:
@@ -51,9 +51,9 @@ def number_field(value: bytes, field_number: int) -> Optional[int]:
     return None
 
 
-def _varint(value: bytes, at: int) -> Tuple[int, int]:
+def _varint(value: bytes, offset: int) -> Tuple[int, int]:
     number = shift = 0
-    while value[at] & 128:
-        number |= (value[at] & 127) << shift
-        at, shift = at + 1, shift + 7
-    return number | value[at] << shift, at + 1
+    while value[offset] & 128:
+        number |= (value[offset] & 127) << shift
+        offset, shift = offset + 1, shift + 7
+    return number | value[offset] << shift, offset + 1

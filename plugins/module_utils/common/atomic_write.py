@@ -14,7 +14,7 @@ from typing import IO, Callable, Iterator, Tuple
 _PREFIX = ".new-"
 
 
-def _nothing(temporary: str) -> None:
+def _keep_mode(temporary: str) -> None:
     """Keep the mode of the new file, which only its owner can read."""
 
 
@@ -28,7 +28,7 @@ def beside(path: str) -> str:
 
 # Ansible's atomic_move() creates a new file with the umask's permissions before it sets the mode. These files may contain secrets.
 @contextlib.contextmanager
-def replacing(path: str, prepare: Callable[[str], None] = _nothing) -> Iterator[IO[bytes]]:
+def replacing(path: str, prepare: Callable[[str], None] = _keep_mode) -> Iterator[IO[bytes]]:
     """Yield a stream, and move its file to `path` once all of it is on the disk. `prepare` sets owner and mode before the move."""
     temporary = beside(path)
     with contextlib.suppress(FileNotFoundError):

@@ -14,8 +14,8 @@ from typing import Iterator, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
-_POLL = 0.2
-_SHOWN = 200
+_POLL_INTERVAL = 0.2
+_HOLDER_BYTES = 200
 
 
 class Busy(Failure):
@@ -45,11 +45,11 @@ def locked(path: str, flags: int = os.O_RDWR | os.O_CREAT, timeout: Optional[flo
                 yield descriptor
                 return
             if deadline is not None and time.monotonic() >= deadline:
-                raise Busy(os.pread(descriptor, _SHOWN, 0).decode(errors="replace"))
+                raise Busy(os.pread(descriptor, _HOLDER_BYTES, 0).decode(errors="replace"))
         finally:
             os.close(descriptor)
         if deadline is not None:
-            time.sleep(_POLL)
+            time.sleep(_POLL_INTERVAL)
 
 
 def _open(path: str, flags: int, mode: int, folder: int) -> Optional[int]:

@@ -41,7 +41,7 @@ class Redactor:
         for secret in secrets:
             if len(secret) >= _SHORTEST:
                 # Configurations and logs contain the secret in escaped form, and errors that quote a file contain it escaped twice.
-                escaped = {json.dumps(secret)[1:-1], json.dumps(secret, ensure_ascii=False)[1:-1], _in_rust(secret)}
+                escaped = {json.dumps(secret)[1:-1], json.dumps(secret, ensure_ascii=False)[1:-1], _rust_escape(secret)}
                 spellings.update({secret}, escaped, (json.dumps(text, ensure_ascii=False)[1:-1] for text in escaped))
         self._secrets = sorted(spellings, key=len, reverse=True)
 
@@ -76,12 +76,12 @@ def secrets_in(tree: Any, is_secret: bool = False) -> Iterator[str]:
         yield tree
 
 
-def _in_rust(secret: str) -> str:
+def _rust_escape(secret: str) -> str:
     """Escape the text as in Rust's Debug output. Only control characters differ from JSON."""
     return "".join(_RUST.get(char) or ("\\u{%x}" % ord(char) if ord(char) < 32 or ord(char) == 127 else char) for char in secret)
 
 
-def _masked(found: re.Match[str]) -> str:
+def _masked(match: re.Match[str]) -> str:
     # Keep the quotes, so that a masked TOML file is still valid.
-    quote = found.group(2)[0] if found.group(2)[0] in "\"'" else ""
-    return found.group(1) + quote + MASK + quote
+    quote = match.group(2)[0] if match.group(2)[0] in "\"'" else ""
+    return match.group(1) + quote + MASK + quote

@@ -39,17 +39,17 @@ def wait(
     The interval runs from start to start, so slow checks don't delay the next one. There is at least one check, and a last one at the end of `timeout`.
     """
     start = clock.monotonic()
-    end = start + timeout
+    deadline = start + timeout
     in_a_row = 0
-    last = False
+    is_last_poll = False
     while True:
-        looked = clock.monotonic()
-        missing = poll(looked - start)
+        poll_start = clock.monotonic()
+        missing = poll(poll_start - start)
         in_a_row = in_a_row + 1 if missing is None else 0
         now = clock.monotonic()
         if in_a_row >= times:
             return Waited(None, now - start)
-        if last or now >= end:
+        if is_last_poll or now >= deadline:
             return Waited(missing or "it was ready only %d of %d times in a row" % (in_a_row, times), now - start)
-        last = looked + interval >= end
-        clock.sleep(max(0.0, (end if last else looked + interval) - now))
+        is_last_poll = poll_start + interval >= deadline
+        clock.sleep(max(0.0, (deadline if is_last_poll else poll_start + interval) - now))

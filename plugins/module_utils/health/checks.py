@@ -55,7 +55,7 @@ class Problem:
 
 def problems(
     topology: Topology,
-    seen: Observation,
+    observation: Observation,
     expect: Optional[Mapping[str, Sequence[int]]] = None,
     without: Optional[str] = None,
     away: Collection[str] = (),
@@ -69,52 +69,56 @@ def problems(
     away: hosts whose members may be missing, as long as the others have a quorum.
     lost: shards that only return when their data nodes are restarted. They are ignored.
     """
-    findings = member_problems(topology, seen, away) + node_problems(topology, seen, without) + cluster_problems(topology, seen, without, lost)
+    findings = (
+        member_problems(topology, observation, away)
+        + node_problems(topology, observation, without)
+        + cluster_problems(topology, observation, without, lost)
+    )
     for host, shards in (expect or {}).items():
-        findings += expected_problems(topology, seen, host, shards)
+        findings += expected_problems(topology, observation, host, shards)
     return findings
 
 
-def member_problems(topology: Topology, seen: Observation, away: Collection[str] = ()) -> List[Problem]:
+def member_problems(topology: Topology, observation: Observation, away: Collection[str] = ()) -> List[Problem]:
     """Return the members' problems. All must answer, vote, be in sync and agree on one leader, and etcd must have no others."""
-    states = [member_problem(topology, seen, member.host) for member in topology.members if member.host not in away]
-    findings = [problem for problem in states if problem]
-    silent = unanswered(seen)
-    if silent:
-        findings.append(Problem(LEADER, silent))
-    if seen.leader is None and any(m.reachable and m.voting for m in seen.members):
-        findings.append(Problem(LEADER, disagreement(seen)))
-    known = {member.name for member in topology.members}
-    for entry in seen.etcd_members or ():
-        joining = next((member.host for member in topology.members if not entry.name and entry.is_at(member)), None)
-        if joining:
-            findings.append(Problem(STRANGER, "the member on %s was added to etcd, but has never started" % joining))
-        elif entry.name not in known:
-            who = entry.name or "a member that was added and never started"
-            findings.append(Problem(STRANGER, "etcd has %s (id %x), which isn't a member in the inventory" % (who, entry.id)))
+    results = [member_problem(topology, observation, member.host) for member in topology.members if member.host not in away]
+    findings = [problem for problem in results if problem]
+    leader_problem = unanswered(observation)
+    if leader_problem:
+        findings.append(Problem(LEADER, leader_problem))
+    if observation.leader is None and any(m.reachable and m.voting for m in observation.members):
+        findings.append(Problem(LEADER, disagreement(observation)))
+    member_names = {member.name for member in topology.members}
+    for entry in observation.etcd_members or ():
+        joining_host = next((member.host for member in topology.members if not entry.name and entry.is_at(member)), None)
+        if joining_host:
+            findings.append(Problem(STRANGER, "the member on %s was added to etcd, but has never started" % joining_host))
+        elif entry.name not in member_names:
+            label = entry.name or "a member that was added and never started"
+            findings.append(Problem(STRANGER, "etcd has %s (id %x), which isn't a member in the inventory" % (label, entry.id)))
     return findings
 
 
-def member_problem(topology: Topology, seen: Observation, host: str) -> Optional[Problem]:
+def member_problem(topology: Topology, observation: Observation, host: str) -> Optional[Problem]:
     """Return the problem of the member on `host`, or None if it answers, votes and is in sync."""
-    member, state = topology.member(host), seen.member(host)
+    member, state = topology.member(host), observation.member(host)
     if member is None or state is None:
         return Problem(MEMBER, "host %s has no HoraeMeta member" % host, host)
-    why = "; ".join(state.errors)
+    reason = "; ".join(state.errors)
     if not state.reachable and not state.etcd_healthy:
-        return Problem(SILENT, "member %s doesn't answer: %s" % (member_label(member), why), host)
+        return Problem(SILENT, "member %s doesn't answer: %s" % (member_label(member), reason), host)
     if not state.reachable or not state.etcd_healthy:
-        return Problem(MEMBER, "member %s isn't healthy: %s" % (member_label(member), why), host)
+        return Problem(MEMBER, "member %s isn't healthy: %s" % (member_label(member), reason), host)
     if not state.voting:
         return Problem(MEMBER, "member %s is a learner: it has no vote until it is promoted" % member_label(member), host)
     if state.hung:
         return Problem(HUNG, "member %s %s" % (member_label(member), hangs(state)), host)
-    if seen.leader is not None and state.leader != seen.leader:
-        return Problem(FOLLOWER, not_following(member, state, seen.leader), host)
-    leading = seen.member(seen.leader) if seen.leader else None
-    lag = ((leading.applied or 0) if leading else 0) - (state.applied or 0)
+    if observation.leader is not None and state.leader != observation.leader:
+        return Problem(FOLLOWER, not_following(member, state, observation.leader), host)
+    leader_state = observation.member(observation.leader) if observation.leader else None
+    lag = ((leader_state.applied or 0) if leader_state else 0) - (state.applied or 0)
     if lag > SYNC_SLACK:
-        return Problem(MEMBER, "member %s is %d log entries behind the leader %s" % (member_label(member), lag, seen.leader), host)
+        return Problem(MEMBER, "member %s is %d log entries behind the leader %s" % (member_label(member), lag, observation.leader), host)
     return None
 
 
@@ -136,53 +140,53 @@ def hangs(state: MemberSeen) -> str:
 
 def sign_of_hang(state: MemberSeen) -> str:
     """Describe the symptom of the hang."""
-    how = "leads etcd and never became HoraeMeta's leader" if state.stalled else "reports itself as the leader, but its cluster API doesn't answer"
-    return "hangs: it %s" % how
+    symptom = "leads etcd and never became HoraeMeta's leader" if state.stalled else "reports itself as the leader, but its cluster API doesn't answer"
+    return "hangs: it %s" % symptom
 
 
-def not_leading(seen: Observation) -> Optional[str]:
+def not_leading(observation: Observation) -> Optional[str]:
     """Return why the agreed leader doesn't actually lead, or None if it does."""
-    leading = seen.member(seen.leader or "")
-    if leading is not None and leading.hung:
-        return "HoraeMeta on %s %s" % (leading.host, hangs(leading))
-    return unanswered(seen)
+    leader_state = observation.member(observation.leader or "")
+    if leader_state is not None and leader_state.hung:
+        return "HoraeMeta on %s %s" % (leader_state.host, hangs(leader_state))
+    return unanswered(observation)
 
 
-def unanswered(seen: Observation) -> Optional[str]:
+def unanswered(observation: Observation) -> Optional[str]:
     """Return why the agreed leader may not lead yet. None if it has answered a request that only a leader answers, or hangs."""
-    leading = seen.member(seen.leader) if seen.leader else None
-    if leading is None or leading.answers or leading.hung:
+    leader_state = observation.member(observation.leader) if observation.leader else None
+    if leader_state is None or leader_state.answers or leader_state.hung:
         return None
-    if leading.routed is Routed.EMPTY:
+    if leader_state.routed is Routed.EMPTY:
         return (
             "%s is the leader, but has no cluster yet. It is loading them, or it was restarted and waits about 10 s until its former leadership "
-            "expires" % leading.host
+            "expires" % leader_state.host
         )
-    return "%s is the leader, but hasn't answered a request to its cluster API yet" % leading.host
+    return "%s is the leader, but hasn't answered a request to its cluster API yet" % leader_state.host
 
 
-def node_problems(topology: Topology, seen: Observation, without: Optional[str] = None) -> List[Problem]:
+def node_problems(topology: Topology, observation: Observation, without: Optional[str] = None) -> List[Problem]:
     """Return the data nodes' problems. All must answer on their HTTP and gRPC ports."""
-    states = [node_problem(topology, seen, node.host) for node in topology.nodes if node.host != without]
-    return [problem for problem in states if problem]
+    results = [node_problem(topology, observation, node.host) for node in topology.nodes if node.host != without]
+    return [problem for problem in results if problem]
 
 
-def node_problem(topology: Topology, seen: Observation, host: str) -> Optional[Problem]:
+def node_problem(topology: Topology, observation: Observation, host: str) -> Optional[Problem]:
     """Return the problem of the data node on `host`, or None if it is serving."""
-    node, state = topology.node(host), seen.node(host)
+    node, state = topology.node(host), observation.node(host)
     if node is None or state is None:
         return Problem(NODE, "host %s has no data node" % host, host)
-    why = "; ".join(state.errors)
+    reason = "; ".join(state.errors)
     if not state.reachable:
-        return Problem(SILENT, "data node %s doesn't answer: %s" % (node_label(node), why), host)
+        return Problem(SILENT, "data node %s doesn't answer: %s" % (node_label(node), reason), host)
     if not (state.ok and state.grpc):
-        return Problem(NODE, "data node %s isn't serving: %s" % (node_label(node), why or "its status isn't ok"), host)
+        return Problem(NODE, "data node %s isn't serving: %s" % (node_label(node), reason or "its status isn't ok"), host)
     return None
 
 
-def cluster_problems(topology: Topology, seen: Observation, without: Optional[str] = None, lost: Collection[int] = ()) -> List[Problem]:
+def cluster_problems(topology: Topology, observation: Observation, without: Optional[str] = None, lost: Collection[int] = ()) -> List[Problem]:
     """Return the cluster's problems. It must match the inventory, and only the mapped data node may serve a shard."""
-    cluster = seen.cluster
+    cluster = observation.cluster
     if cluster is None:
         return []
     findings = [Problem(CLUSTER, error) for error in (*cluster.errors, *cluster.record_errors)]
@@ -196,44 +200,44 @@ def cluster_problems(topology: Topology, seen: Observation, without: Optional[st
         counts = (topology.cluster, entry.shard_total, topology.shard_total)
         findings.append(Problem(CLUSTER, "cluster %s was created with %d shards, but the inventory has %d" % counts))
     if cluster.view is not None:
-        findings += _Shards(topology, seen, cluster, entry, cluster.view, without, lost).problems()
+        findings += _Shards(topology, observation, cluster, entry, cluster.view, without, lost).problems()
     return findings
 
 
-def lost_shards(topology: Topology, seen: Observation, host: str) -> Tuple[int, ...]:
+def lost_shards(topology: Topology, observation: Observation, host: str) -> Tuple[int, ...]:
     """Return the shards that HoraeMeta maps to the data node on `host`, but that this node neither has nor opens. Empty if it doesn't answer."""
-    state = seen.node(host)
+    state = observation.node(host)
     if state is None or state.shards is None:
         return ()
-    return tuple(shard for shard in shards_by_host(topology, seen).get(host, ()) if shard not in state.shards)
+    return tuple(shard for shard in shards_by_host(topology, observation).get(host, ()) if shard not in state.shards)
 
 
-def expected_problems(topology: Topology, seen: Observation, host: str, shards: Sequence[int]) -> List[Problem]:
+def expected_problems(topology: Topology, observation: Observation, host: str, shards: Sequence[int]) -> List[Problem]:
     """Return the problems if the data node on `host` doesn't have exactly `shards`, Ready in its own report and mapped to it by HoraeMeta."""
-    node, state = topology.node(host), seen.node(host)
+    node, state = topology.node(host), observation.node(host)
     if node is None or state is None:
         return [Problem(NODE, "host %s has no data node, but shards are expected on it" % host)]
-    wanted = set(shards)
-    own = state.shards or {}
+    expected = set(shards)
+    reported = state.shards or {}
     findings: List[Problem] = []
-    missing = sorted(shard for shard in wanted if own.get(shard) != READY)
+    missing = sorted(shard for shard in expected if reported.get(shard) != READY)
     if missing:
-        statuses = ", ".join("%d: %s" % (shard, own.get(shard, "absent")) for shard in missing)
-        findings.append(Problem(SHARD, "%s not Ready on data node %s (%s)" % (_are(missing), node_label(node), statuses)))
-    if set(own) - wanted:
-        findings.append(Problem(SHARD, "%s on data node %s and expected elsewhere" % (_are(set(own) - wanted), node_label(node))))
-    mapped = set(shards_by_host(topology, seen).get(host, ()))
-    if seen.cluster is None or seen.cluster.view is None:
+        statuses = ", ".join("%d: %s" % (shard, reported.get(shard, "absent")) for shard in missing)
+        findings.append(Problem(SHARD, "%s not Ready on data node %s (%s)" % (_shards_subject(missing), node_label(node), statuses)))
+    if set(reported) - expected:
+        findings.append(Problem(SHARD, "%s on data node %s and expected elsewhere" % (_shards_subject(set(reported) - expected), node_label(node))))
+    mapped = set(shards_by_host(topology, observation).get(host, ()))
+    if observation.cluster is None or observation.cluster.view is None:
         findings.append(Problem(CLUSTER, "HoraeMeta's view can't be read, so it isn't known which shards data node %s has" % node_label(node)))
-    elif mapped != wanted:
-        lists = (node_label(node), _listed(mapped), _listed(wanted))
-        findings.append(Problem(SHARD, "HoraeMeta maps to data node %s shards %s instead of %s" % lists))
+    elif mapped != expected:
+        values = (node_label(node), _listed(mapped), _listed(expected))
+        findings.append(Problem(SHARD, "HoraeMeta maps to data node %s shards %s instead of %s" % values))
     return findings
 
 
-def disagreement(seen: Observation) -> str:
+def disagreement(observation: Observation) -> str:
     """Describe which leader each member reports."""
-    leaders = ["%s reports %s and its etcd %s" % (m.host, m.leader or "none", m.etcd_leader or "none") for m in seen.members if m.reachable]
+    leaders = ["%s reports %s and its etcd %s" % (m.host, m.leader or "none", m.etcd_leader or "none") for m in observation.members if m.reachable]
     return "the members don't agree on a leader: %s" % ("; ".join(leaders) or "none of them answers")
 
 
@@ -266,11 +270,11 @@ class _Shards:
     def problems(self) -> List[Problem]:
         # Group shards with the same problem: an empty shard map is one problem, not hundreds.
         shards: Dict[Tuple[str, str], List[int]] = {}
-        known = {*range(self.entry.shard_total), *self.view, *(self.cluster.unregistered or ()), *(self.cluster.unready or {})}
-        for shard in sorted(known):
-            for trouble in self._troubles(shard):
-                shards.setdefault(trouble, []).append(shard)
-        return [Problem(kind, "%s %s" % (_are(ids), text)) for (kind, text), ids in shards.items()]
+        all_shards = {*range(self.entry.shard_total), *self.view, *(self.cluster.unregistered or ()), *(self.cluster.unready or {})}
+        for shard in sorted(all_shards):
+            for problem in self._troubles(shard):
+                shards.setdefault(problem, []).append(shard)
+        return [Problem(kind, "%s %s" % (_shards_subject(ids), text)) for (kind, text), ids in shards.items()]
 
     def _troubles(self, shard: int) -> Iterator[Tuple[str, str]]:
         """Yield (kind, predicate of a sentence) for each problem of one shard."""
@@ -346,7 +350,7 @@ class _Shards:
         return node_named(self.topology, name)
 
 
-def _are(shards: Collection[int]) -> str:
+def _shards_subject(shards: Collection[int]) -> str:
     """Return the beginning of a sentence about shards."""
     return "shard %s is" % _listed(shards) if len(shards) == 1 else "shards %s are" % _listed(shards)
 

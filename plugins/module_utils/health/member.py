@@ -65,9 +65,9 @@ class Requests:
         return result
 
     def succeeds(self, request: Callable[[], None]) -> bool:
-        before = len(self.errors)
+        error_count = len(self.errors)
         self.read(request)
-        return len(self.errors) == before
+        return len(self.errors) == error_count
 
 
 @dataclass(frozen=True)
@@ -86,9 +86,9 @@ def read_member(meta: HoraeMeta, etcd: Etcd, check_health: bool = True) -> Membe
     """Read a member's leaders in HoraeMeta and etcd. The health check may use up the time limit if there is no quorum."""
     requests, start = Requests(), time.monotonic()
     leader_url = requests.read(meta.leader_url) or ""
-    reachable, between = requests.answered, time.monotonic()
+    reachable, etcd_start = requests.answered, time.monotonic()
     status = requests.read(etcd.status)
-    latency = max(between - start, time.monotonic() - between)
+    latency = max(etcd_start - start, time.monotonic() - etcd_start)
     healthy = check_health and status is not None and requests.succeeds(etcd.health)
     return MemberAnswers(reachable, leader_url, status, healthy, latency, requests)
 

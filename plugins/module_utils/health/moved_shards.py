@@ -34,43 +34,43 @@ REMEDY = (
 )
 
 
-def joining(topology: Topology, seen: Observation) -> Tuple[str, ...]:
+def joining(topology: Topology, observation: Observation) -> Tuple[str, ...]:
     """Return the hosts of data nodes that have no shards yet, although they are new or had shards according to the record."""
-    record = seen.cluster.record if seen.cluster else None
+    record = observation.cluster.record if observation.cluster else None
     if topology.static or record is None:
         return ()
-    has, had = shards_by_host(topology, seen), set(record.shards.values())
-    return tuple(node.host for node in topology.nodes if not has[node.host] and (node.name not in record.nodes or node.name in had))
+    current_shards, recorded_owners = shards_by_host(topology, observation), set(record.shards.values())
+    return tuple(node.host for node in topology.nodes if not current_shards[node.host] and (node.name not in record.nodes or node.name in recorded_owners))
 
 
-def gave_away(topology: Topology, seen: Observation) -> Tuple[str, ...]:
+def gave_away(topology: Topology, observation: Observation) -> Tuple[str, ...]:
     """Return the hosts of data nodes whose recorded shards are on other nodes now. Some may have been restarted since, but a second restart is harmless."""
-    cluster = seen.cluster
+    cluster = observation.cluster
     if topology.static or cluster is None or cluster.record is None or cluster.view is None:
         return ()
-    gave = {name for shard, name in cluster.record.shards.items() if name not in cluster.view.get(shard, (name,))}
-    return tuple(node.host for node in topology.nodes if node.name in gave)
+    former_names = {name for shard, name in cluster.record.shards.items() if name not in cluster.view.get(shard, (name,))}
+    return tuple(node.host for node in topology.nodes if node.name in former_names)
 
 
-def gave_back(topology: Topology, seen: Observation, returned: Collection[str] = ()) -> Tuple[str, ...]:
+def gave_back(topology: Topology, observation: Observation, returned: Collection[str] = ()) -> Tuple[str, ...]:
     """Return the hosts of data nodes that the record lists for a restart. returned: hosts whose return isn't recorded yet, but is taken into account."""
-    record = seen.cluster.record if seen.cluster else None
+    record = observation.cluster.record if observation.cluster else None
     if topology.static or record is None:
         return ()
-    noted = _returned(topology, record, returned).to_restart
-    return tuple(node.host for node in topology.nodes if node.name in noted)
+    to_restart = _with_restarts(topology, record, returned).to_restart
+    return tuple(node.host for node in topology.nodes if node.name in to_restart)
 
 
-def former_owners(topology: Topology, seen: Observation, returned: Collection[str] = ()) -> Tuple[str, ...]:
+def former_owners(topology: Topology, observation: Observation, returned: Collection[str] = ()) -> Tuple[str, ...]:
     """Return the hosts of all data nodes that must be restarted before another one joins or leaves."""
-    owner_hosts = {*gave_away(topology, seen), *gave_back(topology, seen, returned)}
+    owner_hosts = {*gave_away(topology, observation), *gave_back(topology, observation, returned)}
     return tuple(node.host for node in topology.nodes if node.host in owner_hosts)
 
 
 def note_return(topology: Topology, returned: Collection[str], timeout: float, patience: Optional[Patience] = None) -> None:
     """Record that the data nodes on these hosts are back, or will be. The other nodes must then be restarted. Raises CallFailed."""
     if not topology.static and returned:
-        assignment.change(topology, lambda record: _returned(topology, record, returned), timeout, patience)
+        assignment.change(topology, lambda record: _with_restarts(topology, record, returned), timeout, patience)
 
 
 def note_restart(topology: Topology, host: str, timeout: float) -> None:
@@ -79,11 +79,11 @@ def note_restart(topology: Topology, host: str, timeout: float) -> None:
     assignment.change(topology, lambda record: replace(record, to_restart=tuple(name for name in record.to_restart if name not in names)), timeout)
 
 
-def _returned(topology: Topology, record: Assignment, returned: Collection[str]) -> Assignment:
+def _with_restarts(topology: Topology, record: Assignment, returned: Collection[str]) -> Assignment:
     """List the other data nodes for a restart. A new node had no shards that they could have taken, unless it replaces a recorded node or has a new name."""
-    known = {node.name for node in topology.nodes}
-    back = {node.name for node in topology.nodes if node.host in returned}
-    if not back or (not back & set(record.nodes) and known.issuperset(record.nodes)):
+    inventory_names = {node.name for node in topology.nodes}
+    returned_names = {node.name for node in topology.nodes if node.host in returned}
+    if not returned_names or (not returned_names & set(record.nodes) and inventory_names.issuperset(record.nodes)):
         return record
-    lived = known - back
-    return replace(record, to_restart=tuple(sorted({*record.to_restart, *lived} - back)))
+    other_names = inventory_names - returned_names
+    return replace(record, to_restart=tuple(sorted({*record.to_restart, *other_names} - returned_names)))

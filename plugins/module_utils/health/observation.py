@@ -174,8 +174,8 @@ class Observation:
 
     def electing(self, topology: Topology) -> bool:
         """True if there is a quorum, but the leader is missing or doesn't answer, or a member names another leader. An election takes some seconds."""
-        gone = any(member.host == self.leader and not member.voting for member in self.members)
-        unsettled = self.leader is None or gone or any(member.voting and member.leader not in (None, self.leader) for member in self.members)
+        leader_not_voting = any(member.host == self.leader and not member.voting for member in self.members)
+        unsettled = self.leader is None or leader_not_voting or any(member.voting and member.leader not in (None, self.leader) for member in self.members)
         return unsettled and sum(member.applied is not None for member in self.members) >= topology.quorum
 
     @property
@@ -192,13 +192,13 @@ class Observation:
         """Create an observation. Unknown fields are ignored, because a newer release may have written them."""
         members = tuple(_member(m) for m in data["members"])
         nodes = tuple(NodeSeen(**_by_shard(_known(NodeSeen, n), "shards")) for n in data["nodes"])
-        listed = data.get("etcd_members")
+        etcd_members = data.get("etcd_members")
         cluster = data.get("cluster")
         return cls(
             members=members,
             nodes=nodes,
             leader=data.get("leader"),
-            etcd_members=None if listed is None else tuple(EtcdMember(**_known(EtcdMember, m)) for m in listed),
+            etcd_members=None if etcd_members is None else tuple(EtcdMember(**_known(EtcdMember, m)) for m in etcd_members),
             cluster=None if cluster is None else _cluster(cluster),
         )
 
@@ -216,10 +216,10 @@ def agreed_leader(members: Tuple[MemberSeen, ...]) -> Optional[str]:
     return leader if any(member.leader == leader for member in leading or healthy) else None
 
 
-def shards_by_host(topology: Topology, seen: Observation) -> Dict[str, Tuple[int, ...]]:
+def shards_by_host(topology: Topology, observation: Observation) -> Dict[str, Tuple[int, ...]]:
     """Return host of a data node -> the shards that HoraeMeta maps to it."""
-    view = (seen.cluster.view if seen.cluster else None) or {}
-    return {node.host: tuple(sorted(s for s, names in view.items() if node.name in names)) for node in topology.nodes}
+    shard_map = (observation.cluster.view if observation.cluster else None) or {}
+    return {node.host: tuple(sorted(s for s, names in shard_map.items() if node.name in names)) for node in topology.nodes}
 
 
 def _member(data: Mapping[str, Any]) -> MemberSeen:
@@ -242,9 +242,9 @@ def _cluster(data: Mapping[str, Any]) -> ClusterSeen:
     return ClusterSeen(**fields)
 
 
-def _known(kind: Any, data: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return the known fields of dataclass `kind`, with lists converted to tuples."""
-    names = {field.name for field in dataclasses.fields(kind)}
+def _known(record_class: Any, data: Mapping[str, Any]) -> Dict[str, Any]:
+    """Return the known fields of `record_class`, with lists converted to tuples."""
+    names = {field.name for field in dataclasses.fields(record_class)}
     return {name: tuple(value) if isinstance(value, list) else value for name, value in data.items() if name in names}
 
 

@@ -79,22 +79,22 @@ def observe(
     identify: also read every daemon's version, which only simulators return, the member list from every member, and the planned downtimes.
     """
     client = Client(timeout)
-    wanted_members = [member for member in topology.members if members is None or member.host in members]
-    wanted_nodes = [node for node in topology.nodes if nodes is None or node.host in nodes]
+    selected_members = [member for member in topology.members if members is None or member.host in members]
+    selected_nodes = [node for node in topology.nodes if nodes is None or node.host in nodes]
     jobs: Dict[Union[Member, Node], Callable[[], Union[MemberReading, NodeSeen]]] = {}
-    for member in wanted_members:
+    for member in selected_members:
         jobs[member] = partial(_read_member, topology.cluster, member, client, timeout, cluster, identify, member.host in suspects)
-    for node in wanted_nodes:
+    for node in selected_nodes:
         jobs[node] = partial(_read_node, node, client, identify)
     # Each job has its own time limit. This limit is for jobs that can't keep theirs, for example during a name lookup.
-    results = at_once(jobs, timeout + ((ROUTED_ASKED + 1) * ROUTED_TIMEOUT + timeout if wanted_members else 0))
+    results = at_once(jobs, timeout + ((ROUTED_ASKED + 1) * ROUTED_TIMEOUT + timeout if selected_members else 0))
     readings = {key.host: result for key, result in results.items() if isinstance(result, MemberReading)}
-    seen = {key.host: result for key, result in results.items() if isinstance(result, NodeSeen)}
-    late = ("no answer within %g s" % timeout,)
+    node_states = {key.host: result for key, result in results.items() if isinstance(result, NodeSeen)}
+    timeout_errors = ("no answer within %g s" % timeout,)
     return assemble(
         topology,
-        {m.host: readings.get(m.host, MemberReading(MemberSeen(m.host, errors=late))) for m in wanted_members},
-        tuple(seen.get(node.host, NodeSeen(node.host, errors=late)) for node in wanted_nodes),
+        {m.host: readings.get(m.host, MemberReading(MemberSeen(m.host, errors=timeout_errors))) for m in selected_members},
+        tuple(node_states.get(node.host, NodeSeen(node.host, errors=timeout_errors)) for node in selected_nodes),
     )
 
 
@@ -103,22 +103,22 @@ def settled(topology: Topology, timeout: float, patience: float) -> Observation:
     observations = []
     stalls = Stalls()
 
-    def look(_elapsed: float) -> Optional[str]:
+    def poll(_elapsed: float) -> Optional[str]:
         observations.append(stalls.note(observe(topology, timeout, identify=True)))
         return "a leader" if observations[-1].electing(topology) and not observations[-1].hung else None
 
-    wait(look, patience, SETTLING)
+    wait(poll, patience, SETTLING)
     return observations[-1]
 
 
 def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: Tuple[NodeSeen, ...]) -> Observation:
     """Combine the threads' results: replace IDs and URLs with names, and use the cluster data of the agreed leader."""
-    listed = next((_by_inventory(topology, r.etcd_members) for r in readings.values() if r.etcd_members is not None), None)
+    etcd_members = next((_with_inventory_names(topology, r.etcd_members) for r in readings.values() if r.etcd_members is not None), None)
     hosts = {m.name: m.host for m in topology.members}
-    ids = {entry.id: hosts.get(entry.name, entry.name) for entry in listed or ()}
+    ids = {entry.id: hosts.get(entry.name, entry.name) for entry in etcd_members or ()}
     ids.update({r.status.member_id: host for host, r in readings.items() if r.status})
     # A leader that isn't in the inventory any more is called by its member name.
-    urls = {url.rstrip("/"): hosts.get(entry.name, entry.name) for entry in listed or () for url in entry.client_urls}
+    urls = {url.rstrip("/"): hosts.get(entry.name, entry.name) for entry in etcd_members or () for url in entry.client_urls}
     urls.update({url: m.host for m in topology.members for url in m.leader_urls})
     members = tuple(
         replace(
@@ -129,21 +129,21 @@ def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: T
         for reading in readings.values()
     )
     leader = agreed_leader(members)
-    leading = readings.get(leader) if leader else None
+    leader_reading = readings.get(leader) if leader else None
     return Observation(
         members=members,
         nodes=nodes,
         leader=leader,
-        etcd_members=(_by_inventory(topology, leading.etcd_members) if leading else None) or listed,
-        cluster=_with_record(topology, leading.cluster) if leading else None,
+        etcd_members=(_with_inventory_names(topology, leader_reading.etcd_members) if leader_reading else None) or etcd_members,
+        cluster=_with_record(topology, leader_reading.cluster) if leader_reading else None,
     )
 
 
-def _by_inventory(topology: Topology, listed: Optional[Tuple[EtcdMember, ...]]) -> Optional[Tuple[EtcdMember, ...]]:
+def _with_inventory_names(topology: Topology, etcd_members: Optional[Tuple[EtcdMember, ...]]) -> Optional[Tuple[EtcdMember, ...]]:
     """Use the inventory's member names, because etcd only gets a new name when the member restarts."""
     names = {member.peer_url: member.name for member in topology.members}
-    return listed and tuple(
-        replace(entry, name=next((names[url] for url in entry.peer_urls if url in names), entry.name)) if entry.started else entry for entry in listed
+    return etcd_members and tuple(
+        replace(entry, name=next((names[url] for url in entry.peer_urls if url in names), entry.name)) if entry.started else entry for entry in etcd_members
     )
 
 
@@ -165,13 +165,13 @@ def _read_member(
     etcd, meta = Etcd(member.etcd, client), HoraeMeta(member.api, client)
     answers = read_member(meta, etcd)
     leader_url, status, healthy = answers.leader_url, answers.status, answers.healthy
-    leading = status is not None and status.leader_id == status.member_id
+    leads_etcd = status is not None and status.leader_id == status.member_id
     # With `identify`, the other members' lists are read too, because the leader may not be in the inventory.
-    listed = answers.requests.read(etcd.members) if leading or (identify and healthy and status is not None and not status.learner) else None
+    etcd_members = answers.requests.read(etcd.members) if leads_etcd or (identify and healthy and status is not None and not status.learner) else None
     simulator, version = identity(client, meta.url) if identify and answers.reachable else (False, None)
     routed = ask_routed(member, leader_url, *((SUSPECT_TIMEOUT, 1) if suspect else (ROUTED_TIMEOUT, ROUTED_ASKED)))
     # A slow request has used up the common time limit.
-    rest = client if routed in (Routed.UNASKED, Routed.ANSWERED, Routed.EMPTY) else Client(timeout)
+    cluster_client = client if routed in (Routed.UNASKED, Routed.ANSWERED, Routed.EMPTY) else Client(timeout)
     return MemberReading(
         seen=MemberSeen(
             host=member.host,
@@ -188,8 +188,8 @@ def _read_member(
         ),
         leader_url=leader_url or None,
         status=status,
-        etcd_members=listed,
-        cluster=_read_cluster(cluster, member, rest, identify, routed is Routed.SILENT) if leading and read_cluster else None,
+        etcd_members=etcd_members,
+        cluster=_read_cluster(cluster, member, cluster_client, identify, routed is Routed.SILENT) if leads_etcd and read_cluster else None,
     )
 
 
@@ -208,10 +208,10 @@ def ask_routed(member: Member, leader_url: str, timeout: float = ROUTED_TIMEOUT,
         detector.observe(time.monotonic(), timed_out=True)
     try:
         # An immediate answer that still names itself shows that the member was neither stopped nor replaced in the meantime.
-        still = HoraeMeta(member.api, Client(ROUTED_TIMEOUT)).leader_url()
+        current_leader_url = HoraeMeta(member.api, Client(ROUTED_TIMEOUT)).leader_url()
     except CallFailed:
         return Routed.FAILED
-    return Routed.SILENT if still.rstrip("/") in member.leader_urls else Routed.FAILED
+    return Routed.SILENT if current_leader_url.rstrip("/") in member.leader_urls else Routed.FAILED
 
 
 def _read_node(node: Node, client: Client, identify: bool) -> NodeSeen:
@@ -233,18 +233,18 @@ def _read_node(node: Node, client: Client, identify: bool) -> NodeSeen:
     )
 
 
-def _read_cluster(name: str, member: Member, client: Client, everything: bool, hung: bool) -> ClusterSeen:
+def _read_cluster(name: str, member: Member, client: Client, all_records: bool, hung: bool) -> ClusterSeen:
     """Read the leader's data about the cluster; from a hung leader only the data in its etcd."""
     requests, etcd, api = Requests(), Etcd(member.etcd, client), HoraeMeta(member.api, client)
     if hung:
         requests.errors.append("HoraeMeta on %s hangs and returns no data about the cluster" % member.host)
-    listed = None if hung else requests.read(lambda: _cluster_list(client, api))
-    entry = next((e for e in listed or () if e.name == name), None)
-    view = requests.read(lambda: api.shard_nodes(name)) if entry else None
-    diagnosed = requests.read(lambda: api.diagnose(name)) if entry else None
+    clusters = None if hung else requests.read(lambda: _cluster_list(client, api))
+    entry = next((e for e in clusters or () if e.name == name), None)
+    shard_map = requests.read(lambda: api.shard_nodes(name)) if entry else None
+    diagnosis = requests.read(lambda: api.diagnose(name)) if entry else None
     key = assignment.key(name)
-    kept = requests.read(lambda: _kept(etcd, name, everything)) or {}
-    stored = kept.get(key)
+    records = requests.read(lambda: _kept(etcd, name, all_records)) or {}
+    stored = records.get(key)
     record = None
     record_errors: Tuple[str, ...] = ()
     if stored is not None:
@@ -252,31 +252,31 @@ def _read_cluster(name: str, member: Member, client: Client, everything: bool, h
             record = assignment.Assignment.from_json(stored.value)
         except ValueError as error:
             record_errors = ("the record under %s in etcd can't be read: %s" % (key, error),)
-    away: Mapping[str, downtime.Downtime] = {}
-    noted = kept.get(downtime.key(name))
-    if noted is not None:
+    downtimes: Mapping[str, downtime.Downtime] = {}
+    stored_downtimes = records.get(downtime.key(name))
+    if stored_downtimes is not None:
         try:
-            away = downtime.from_json(noted.value)
+            downtimes = downtime.from_json(stored_downtimes.value)
         except ValueError as error:
             requests.errors.append("the note under %s in etcd can't be read: %s" % (downtime.key(name), error))
     return ClusterSeen(
-        names=None if listed is None else tuple(e.name for e in listed),
+        names=None if clusters is None else tuple(e.name for e in clusters),
         entry=entry,
-        view=view,
-        unregistered=diagnosed.unregistered if diagnosed else None,
-        unready=diagnosed.unready if diagnosed else None,
+        view=shard_map,
+        unregistered=diagnosis.unregistered if diagnosis else None,
+        unready=diagnosis.unready if diagnosis else None,
         record=record,
         record_revision=stored.revision if stored else 0,
         record_errors=record_errors,
-        downtimes=away,
-        cures=cures.read({cure_key: cure.value for cure_key, cure in kept.items() if cure_key.startswith(cures.prefix(name))}),
+        downtimes=downtimes,
+        cures=cures.read({cure_key: cure.value for cure_key, cure in records.items() if cure_key.startswith(cures.prefix(name))}),
         errors=tuple(requests.errors),
     )
 
 
-def _kept(etcd: Etcd, name: str, everything: bool) -> Mapping[str, Stored]:
-    """Read the record. With `everything`, the same request also reads the cures and downtimes, whose keys follow the record's."""
-    if everything:
+def _kept(etcd: Etcd, name: str, all_records: bool) -> Mapping[str, Stored]:
+    """Read the record. With `all_records`, the same request also reads the cures and downtimes, whose keys follow the record's."""
+    if all_records:
         return etcd.between(assignment.key(name), downtime.key(name))
     stored = etcd.get(assignment.key(name))
     return {assignment.key(name): stored} if stored else {}

@@ -26,23 +26,23 @@ class Stalls:
         self._leads: Optional[str] = None
         self._detector = HangDetector()
 
-    def note(self, seen: Observation) -> Observation:
+    def note(self, observation: Observation) -> Observation:
         """Return the observation, with etcd's leader marked as stalled if all observations have shown this for long enough."""
         now = self._clock.monotonic()
-        leading = etcd_leader(seen)
-        stalls = leading is not None and leading.reachable and not leading.hung and leading.leader != leading.host
-        if leading is None or not stalls:
+        leader = etcd_leader(observation)
+        stalled = leader is not None and leader.reachable and not leader.hung and leader.leader != leader.host
+        if leader is None or not stalled:
             self._leads = None
-            return seen
-        if leading.host != self._leads:
-            self._leads, self._detector = leading.host, HangDetector()
+            return observation
+        if leader.host != self._leads:
+            self._leads, self._detector = leader.host, HangDetector()
         self._detector.observe(now, stalled=True)
         if self._detector.symptom(now) is None:
-            return seen
-        return replace(seen, members=tuple(replace(m, stalled=True) if m.host == leading.host else m for m in seen.members))
+            return observation
+        return replace(observation, members=tuple(replace(m, stalled=True) if m.host == leader.host else m for m in observation.members))
 
 
-def etcd_leader(seen: Observation) -> Optional[MemberSeen]:
+def etcd_leader(observation: Observation) -> Optional[MemberSeen]:
     """Return the member that every voting member's etcd reports as its leader."""
-    named = {member.etcd_leader for member in seen.members if member.voting}
-    return seen.member(named.pop() or "") if len(named) == 1 else None
+    etcd_leaders = {member.etcd_leader for member in observation.members if member.voting}
+    return observation.member(etcd_leaders.pop() or "") if len(etcd_leaders) == 1 else None

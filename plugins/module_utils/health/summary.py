@@ -22,29 +22,29 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 CURES = 5
 
 
-def summary(topology: Topology, seen: Observation) -> Dict[str, Any]:
+def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
     """Return the summary as JSON types."""
-    entry = seen.cluster.entry if seen.cluster else None
-    shards = shards_by_host(topology, seen)
-    problems = [str(problem) for problem in checks.problems(topology, seen)]
-    members = {m.host: m for m in seen.members}
-    nodes = {n.host: n for n in seen.nodes}
-    away = seen.cluster.downtimes if seen.cluster else {}
-    serving = [node for node in topology.nodes if checks.node_problem(topology, seen, node.host) is None]
+    entry = observation.cluster.entry if observation.cluster else None
+    shards = shards_by_host(topology, observation)
+    problems = [str(problem) for problem in checks.problems(topology, observation)]
+    members = {m.host: m for m in observation.members}
+    nodes = {n.host: n for n in observation.nodes}
+    downtimes = observation.cluster.downtimes if observation.cluster else {}
+    serving = [node for node in topology.nodes if checks.node_problem(topology, observation, node.host) is None]
     return {
         "cluster": topology.cluster,
         "topology_type": entry.topology_type if entry else topology.topology_type,
         "healthy": not problems,
-        "simulator": seen.simulator,
-        "leader": seen.leader,
+        "simulator": observation.simulator,
+        "leader": observation.leader,
         "shard_total": entry.shard_total if entry else topology.shard_total,
         "members": {
             m.host: {
                 "name": m.name,
                 "address": m.api.url,
-                "healthy": checks.member_problem(topology, seen, m.host) is None,
+                "healthy": checks.member_problem(topology, observation, m.host) is None,
                 "state": members.get(m.host, MemberSeen(m.host)).state.value,
-                "leads": m.host == seen.leader,
+                "leads": m.host == observation.leader,
                 "version": members.get(m.host, MemberSeen(m.host)).version,
                 "etcd_version": members.get(m.host, MemberSeen(m.host)).etcd_version,
             }
@@ -58,11 +58,11 @@ def summary(topology: Topology, seen: Observation) -> Dict[str, Any]:
                 "shards": list(shards[n.host]),
                 "lacks": [shard for shard in shards[n.host] if (nodes.get(n.host, NodeSeen(n.host)).shards or {}).get(shard) != READY],
                 "version": nodes.get(n.host, NodeSeen(n.host)).version,
-                "downtime": str(away[n.host]) if n.host in away else None,
+                "downtime": str(downtimes[n.host]) if n.host in downtimes else None,
             }
             for n in topology.nodes
         },
-        "cures": [str(cure) for cure in (seen.cluster.cures if seen.cluster else ())[-CURES:]],
+        "cures": [str(cure) for cure in (observation.cluster.cures if observation.cluster else ())[-CURES:]],
         "endpoint": serving[0].http.url if serving else None,
         "problems": problems,
     }

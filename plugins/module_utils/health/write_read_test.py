@@ -79,8 +79,8 @@ class _NotYet(Exception):
 class _Refused(_NotYet):
     """The data node returned an error that may be temporary. `answer`: the whole answer, because the cause is at its end."""
 
-    def __init__(self, sentence: str, answer: str) -> None:
-        super().__init__(sentence)
+    def __init__(self, message: str, answer: str) -> None:
+        super().__init__(message)
         self._answer = answer.lower()
 
     def no_table(self) -> bool:
@@ -94,14 +94,14 @@ class _Refused(_NotYet):
 class Proof:
     """A test that continues at the step that failed and doesn't repeat acknowledged steps.
 
-    `whole`: returns True if the cluster's shards have no problems. Only then can a missing table be half created.
+    `is_complete`: returns True if the cluster's shards have no problems. Only then can a missing table be half created.
     """
 
-    def __init__(self, topology: Topology, whole: Callable[[], bool], nonce: Optional[str] = None, login: Optional[Login] = None) -> None:
+    def __init__(self, topology: Topology, is_complete: Callable[[], bool], nonce: Optional[str] = None, login: Optional[Login] = None) -> None:
         self._login = login
         self._topology = topology
         self._nodes = topology.nodes
-        self._whole = whole
+        self._whole = is_complete
         self._nonce = nonce or secrets.token_hex(8)
         self._tables = list(TABLES)
         self._forgotten = ""  # the table whose metadata was deleted
@@ -118,8 +118,8 @@ class Proof:
             while self._steps:
                 self._steps[0]()
                 del self._steps[0]
-        except _NotYet as missing:
-            return str(missing)
+        except _NotYet as error:
+            return str(error)
         return None
 
     def _all_steps(self) -> List[Callable[[], None]]:
@@ -128,8 +128,8 @@ class Proof:
     def _write(self) -> None:
         try:
             self._insert()
-        except _Refused as missing:
-            if not missing.no_table():
+        except _Refused as error:
+            if not error.no_table():
                 self._missing_since = None
                 raise
             self._create()
@@ -147,9 +147,9 @@ class Proof:
             self._missing_since = self._elapsed
         try:
             self._sql(self._nodes[0], CREATE % self._tables[0])
-        except _Refused as refused:
+        except _Refused as refusal:
             if self._elapsed - self._missing_since >= HALF_MADE_AFTER and self._whole() and self._nobody_has_it():
-                self._leave_half_made(refused)
+                self._leave_half_made(refusal)
             raise
         except _NotYet:
             # HoraeMeta doesn't answer, so the table may exist.
@@ -159,26 +159,26 @@ class Proof:
     def _nobody_has_it(self) -> bool:
         """Return True if every data node reports the table as missing. Otherwise only the first node can't find it."""
 
-        def lacks(node: Node) -> bool:
+        def lacks_table(node: Node) -> bool:
             try:
                 self._sql(node, SELECT % self._tables[0])
-            except _Refused as refused:
-                return refused.no_table()
+            except _Refused as refusal:
+                return refusal.no_table()
             except (NotProved, _NotYet):
                 return False
             return False
 
-        answers = at_once({node: partial(lacks, node) for node in self._nodes}, SQL_TIMEOUT)
+        answers = at_once({node: partial(lacks_table, node) for node in self._nodes}, SQL_TIMEOUT)
         return len(answers) == len(self._nodes) and all(answers.values())
 
-    def _leave_half_made(self, refused: _Refused) -> None:
+    def _leave_half_made(self, refusal: _Refused) -> None:
         table = self._tables[0]
-        why = "%s. %s" % (refused, REMEDY)
-        if refused.exists() and self._forgotten != table:
+        reason = "%s. %s" % (refusal, REMEDY)
+        if refusal.exists() and self._forgotten != table:
             try:
                 self._forget(table)
             except CallFailed as error:
-                why = "its metadata couldn't be deleted in HoraeMeta: %s" % error
+                reason = "its metadata couldn't be deleted in HoraeMeta: %s" % error
             else:
                 self._forgotten = table
                 self._missing_since = None
@@ -190,7 +190,7 @@ class Proof:
         if len(self._tables) > 1:
             del self._tables[0]
             self._missing_since = None
-            self.notes.append("table %s of the write-read test is incomplete, so %s is used: %s" % (table, self._tables[0], why))
+            self.notes.append("table %s of the write-read test is incomplete, so %s is used: %s" % (table, self._tables[0], reason))
 
     def _forget(self, table: str) -> None:
         """Delete a table's metadata in HoraeMeta. Raises CallFailed."""
@@ -203,31 +203,31 @@ class Proof:
         HoraeMeta(self._topology.members[-1].api, Client()).delete_table(self._topology.cluster, table)
 
     def _flush(self) -> None:
-        for node, failed in self._everywhere(_flush, FLUSH_TIMEOUT).items():
-            if failed:
+        for node, failed_tables in self._everywhere(_flush, FLUSH_TIMEOUT).items():
+            if failed_tables:
                 raise NotProved(
                     "data node %s couldn't flush %s to its storage. Check its log for a full disk or an error of the object store. After one failure, "
                     "every flush fails until a restart, so correct the cause and run ansible-playbook horaedb.cluster.restart --limit %s"
-                    % (node_label(node), ", ".join(failed), node.host)
+                    % (node_label(node), ", ".join(failed_tables), node.host)
                 )
 
     def _select(self) -> None:
         for node, answer in self._everywhere(lambda node: self._sql(node, SELECT % self._tables[0]), SQL_TIMEOUT).items():
             if answer == {"rows": [{"nonce": self._nonce}]}:
                 continue
-            sentence = "SELECT through data node %s should have read back the row with nonce %s and answered %s" % (
+            message = "SELECT through data node %s should have read back the row with nonce %s and answered %s" % (
                 node_label(node),
                 self._nonce,
                 answer,
             )
             self._rounds += 1
-            if not _other_row(answer) or self._rounds == ROUNDS:
-                raise NotProved(sentence)
+            if not _is_other_row(answer) or self._rounds == ROUNDS:
+                raise NotProved(message)
             self._steps = self._all_steps()
-            raise _NotYet(sentence)
+            raise _NotYet(message)
 
     def _sql(self, node: Node, statement: str) -> Any:
-        return _document(node, statement.split()[0], lambda: HoraeDB(node.http, Client(SQL_TIMEOUT)).sql(statement, self._login))
+        return _request_json(node, statement.split()[0], lambda: HoraeDB(node.http, Client(SQL_TIMEOUT)).sql(statement, self._login))
 
     def _everywhere(self, request: Callable[[Node], Result], timeout: float) -> Dict[Node, Result]:
         answers = at_once({node: partial(request, node) for node in self._nodes}, timeout)
@@ -237,31 +237,31 @@ class Proof:
         return answers
 
 
-def _other_row(answer: Any) -> bool:
+def _is_other_row(answer: Any) -> bool:
     """Return True if this is the row of another write-read test."""
     rows = answer.get("rows") if isinstance(answer, dict) else None
     return isinstance(rows, list) and len(rows) == 1 and isinstance(rows[0], dict) and isinstance(rows[0].get("nonce"), str)
 
 
 def _flush(node: Node) -> List[str]:
-    answer = _document(node, "the flush", HoraeDB(node.http, Client(FLUSH_TIMEOUT)).flush)
+    answer = _request_json(node, "the flush", HoraeDB(node.http, Client(FLUSH_TIMEOUT)).flush)
     if not isinstance(answer, dict) or not isinstance(answer.get("failed"), list):
         raise NotProved("the flush of data node %s answered %s, without saying what failed" % (node_label(node), answer))
     return [str(table) for table in answer["failed"]]
 
 
-def _document(node: Node, what: str, request: Callable[[], Answer]) -> Any:
+def _request_json(node: Node, action: str, request: Callable[[], Answer]) -> Any:
     try:
         answer = request()
     except Unreachable as error:
-        raise _NotYet("%s through data node %s got no answer: %s" % (what, node_label(node), error)) from error
+        raise _NotYet("%s through data node %s got no answer: %s" % (action, node_label(node), error)) from error
     try:
         return answer.json()
     except CallFailed as error:
-        sentence = "%s through data node %s failed: %s" % (what, node_label(node), error)
+        message = "%s through data node %s failed: %s" % (action, node_label(node), error)
         # The second form comes from the data node to which the statement was forwarded.
         if answer.status == 401 or "status: Unauthenticated" in answer.text:
-            raise NotProved("%s. %s" % (sentence.rstrip("."), WRONG_LOGIN)) from error
+            raise NotProved("%s. %s" % (message.rstrip("."), WRONG_LOGIN)) from error
         if answer.status in PASSING:
-            raise _Refused(sentence, answer.text) from error
-        raise NotProved(sentence) from error
+            raise _Refused(message, answer.text) from error
+        raise NotProved(message) from error

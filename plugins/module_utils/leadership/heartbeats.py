@@ -78,36 +78,36 @@ class Heartbeats:
         self._prefix = ""
         self.period = longest_period(topology)
 
-    def listen(self, most: float, enough: int = 0) -> Heard:
-        """Observe heartbeats for at most `most` seconds, or until `enough` data nodes have sent one. Raises CallFailed.
+    def listen(self, max_seconds: float, enough: int = 0) -> Heard:
+        """Observe heartbeats for at most `max_seconds`, or until `enough` data nodes have sent one. Raises CallFailed.
 
         Returns at once if HoraeMeta doesn't write heartbeats to etcd.
         """
-        began = self._clock.monotonic()
-        before = self._read()
+        start = self._clock.monotonic()
+        previous = self._read()
         read_at = self._clock.monotonic()
         arrivals: Dict[str, float] = {}
-        ahead: List[float] = []
-        while before and read_at - began < most and not 0 < enough <= len(arrivals):
+        clock_offsets: List[float] = []
+        while previous and read_at - start < max_seconds and not 0 < enough <= len(arrivals):
             self._clock.sleep(LOOK)
             now, records = self._clock.monotonic(), self._read()
             for key, stored in records.items():
-                if key not in before or before[key].revision != stored.revision:
+                if key not in previous or previous[key].revision != stored.revision:
                     arrivals[key] = (read_at + now) / 2
-                    touched = last_touch(stored.raw)
+                    heartbeat_time = last_touch(stored.raw)
                     # A heartbeat is never seen too early, only too late, so the largest difference is the most accurate.
-                    ahead += [] if touched is None else [touched - arrivals[key]]
-            before, read_at = records, now
-        return Heard(arrivals, max(ahead, default=None))
+                    clock_offsets += [] if heartbeat_time is None else [heartbeat_time - arrivals[key]]
+            previous, read_at = records, now
+        return Heard(arrivals, max(clock_offsets, default=None))
 
     def _read(self) -> Mapping[str, Stored]:
         client = Client(self._timeout)
         if not self._prefix:
-            listed = HoraeMeta(self._leader.api, client).clusters()
-            number = next((entry.id for entry in listed if entry.name == self._topology.cluster), None)
-            if number is None:
+            clusters = HoraeMeta(self._leader.api, client).clusters()
+            cluster_id = next((entry.id for entry in clusters if entry.name == self._topology.cluster), None)
+            if cluster_id is None:
                 return {}
-            self._prefix = metadata.nodes_prefix(self._topology.root_path, number)
+            self._prefix = metadata.nodes_prefix(self._topology.root_path, cluster_id)
         return Etcd(self._leader.etcd, client).range(self._prefix)
 
 
@@ -122,12 +122,12 @@ def wait_for_gap(topology: Topology, leader: Member, timeout: float = REQUEST_TI
         return None
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        observed = heartbeats.listen(heartbeats.period + 2 * LOOK)
+        sample = heartbeats.listen(heartbeats.period + 2 * LOOK)
     except CallFailed:
         return None
-    if not observed.arrivals:
+    if not sample.arrivals:
         return None
-    start, length = largest_gap(list(observed.arrivals.values()), heartbeats.period)
+    start, length = largest_gap(list(sample.arrivals.values()), heartbeats.period)
     if length < GAP:
         return None
     clock.sleep((start + AFTER - clock.monotonic()) % heartbeats.period)
@@ -149,10 +149,10 @@ def remember(topology: Topology, leader: Member, began: float, timeout: float = 
     """Record when `leader` began to lead; `began` is by this process's clock. Without a record, a later restart needs another move."""
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        observed = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
-        if observed.ahead is not None:
+        sample = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
+        if sample.ahead is not None:
             etcd = Etcd(leader.etcd, Client(timeout))
-            etcd.put(key(topology.cluster), Began(leader.host, etcd.status().term, began + observed.ahead).to_json())
+            etcd.put(key(topology.cluster), Began(leader.host, etcd.status().term, began + sample.ahead).to_json())
     except CallFailed:
         return
 
@@ -163,15 +163,15 @@ def until_tick(topology: Topology, leader: Member, before: float, timeout: float
     try:
         etcd = Etcd(leader.etcd, Client(timeout))
         stored = etcd.get(key(topology.cluster))
-        began = Began.from_json(stored.value) if stored else None
-        if began is None or (began.leader, began.term) != (leader.host, etcd.status().term):
+        leadership = Began.from_json(stored.value) if stored else None
+        if leadership is None or (leadership.leader, leadership.term) != (leader.host, etcd.status().term):
             return None
-        observed = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
+        sample = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
     except CallFailed:
         return None
-    if observed.ahead is None:
+    if sample.ahead is None:
         return None
-    age = clock.monotonic() + observed.ahead - began.since
+    age = clock.monotonic() + sample.ahead - leadership.since
     return (-before - age) % TICK if 0 <= age <= OLDEST else None
 
 

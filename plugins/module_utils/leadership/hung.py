@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import handover
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
 
-# Each cure is an election, which may hang as well. More than this in one wait have another cause.
+# Each cure is an election, which may hang as well. More hangs in one wait have another cause.
 MOVES = 5
 
 # Seconds. The shard keeper kills a hung member on its host within 4 s (measured). The leadership moves at once, so tables are available in the meantime.
@@ -46,42 +46,42 @@ class Cure:
         # Hosts of the members that hung in the last observation, for observe().
         self.suspects: Tuple[str, ...] = ()
 
-    def judge(self, seen: Observation) -> Observation:
+    def judge(self, observation: Observation) -> Observation:
         """Mark members that hang according to this and the previous observations. Call this once for each observation of a wait."""
-        seen = self._stalls.note(seen)
-        self.suspects = tuple(member.host for member in seen.members if member.routed is Routed.SILENT)
-        return seen
+        observation = self._stalls.note(observation)
+        self.suspects = tuple(member.host for member in observation.members if member.routed is Routed.SILENT)
+        return observation
 
-    def act(self, seen: Observation, wanted: Callable[[str], bool] = lambda _host: True) -> Optional[str]:
+    def act(self, observation: Observation, is_preferred: Callable[[str], bool] = lambda _host: True) -> Optional[str]:
         """Take the next step on an observation from judge(). Return a sentence about it, or None if there was nothing to do.
 
-        wanted: returns True if a host is preferred as the next leader.
+        is_preferred: returns True if a host is preferred as the next leader.
         """
-        leading = etcd_leader(seen)
-        member = self._topology.member(leading.host) if leading else None
-        if leading is None or member is None:
+        leader_state = etcd_leader(observation)
+        member = self._topology.member(leader_state.host) if leader_state else None
+        if leader_state is None or member is None:
             return None
-        if leading.hung:
-            return self._hand_on(seen, member, wanted)
-        return self._release(member) if seen.leader is None else None
+        if leader_state.hung:
+            return self._hand_on(observation, member, is_preferred)
+        return self._release(member) if observation.leader is None else None
 
-    def _hand_on(self, seen: Observation, leading: Member, wanted: Callable[[str], bool]) -> Optional[str]:
-        target = successor(self._topology, seen, leading.host, wanted)
+    def _hand_on(self, observation: Observation, leader: Member, is_preferred: Callable[[str], bool]) -> Optional[str]:
+        target = successor(self._topology, observation, leader.host, is_preferred)
         if target is None or self._moves >= MOVES:
             return None
         self._moves += 1
         try:
-            hand_on(leading, target, self._timeout)
+            hand_on(leader, target, self._timeout)
         except CallFailed as error:
-            return "%s hangs, and couldn't hand its leadership to %s: %s" % (leading.host, target.host, error)
-        return "%s hangs, and received a request to move its leadership to %s" % (leading.host, target.host)
+            return "%s hangs, and couldn't hand its leadership to %s: %s" % (leader.host, target.host, error)
+        return "%s hangs, and received a request to move its leadership to %s" % (leader.host, target.host)
 
-    def _release(self, leading: Member) -> Optional[str]:
+    def _release(self, leader: Member) -> Optional[str]:
         try:
-            named = release_leader_key(self._topology, leading, self._timeout)
+            holder = release_leader_key(self._topology, leader, self._timeout)
         except CallFailed as error:
             return "the leader key couldn't be released: %s" % error
-        return "the leader key named %s, which doesn't lead, and was released" % named if named else None
+        return "the leader key named %s, which doesn't lead, and was released" % holder if holder else None
 
 
 def keepers(topology: Topology, hung: Sequence[str]) -> float:
@@ -90,29 +90,29 @@ def keepers(topology: Topology, hung: Sequence[str]) -> float:
 
 
 def successor(
-    topology: Topology, seen: Observation, leading: str, wanted: Callable[[str], bool] = lambda _host: True
+    topology: Topology, observation: Observation, leader_host: str, is_preferred: Callable[[str], bool] = lambda _host: True
 ) -> Optional[Member]:
-    """Choose a member that can take over, if possible a wanted member. Return None if there is no such member."""
-    leader = seen.member(leading)
-    others = [state for state in seen.members if state.host != leading and state.reachable]
+    """Choose a member that can take over, if possible a preferred member. Return None if there is no such member."""
+    leader_state = observation.member(leader_host)
+    others = [state for state in observation.members if state.host != leader_host and state.reachable]
     candidates = [handover.Candidate(state.host, state.voting, state.hung, state.applied or 0, state.leader is not None) for state in others]
-    hosts = handover.successors(candidates, (leader.applied or 0) if leader else 0)
-    return topology.member(next(filter(wanted, hosts), hosts[0])) if hosts else None
+    hosts = handover.successors(candidates, (leader_state.applied or 0) if leader_state else 0)
+    return topology.member(next(filter(is_preferred, hosts), hosts[0])) if hosts else None
 
 
-def hand_on(leading: Member, target: Member, timeout: float) -> None:
+def hand_on(leader: Member, target: Member, timeout: float) -> None:
     """Request a move of the leadership. Raises CallFailed. Look up the leader afterwards, whatever the answer was."""
-    handover.request_move(leading.api, leading.etcd, target.name, lambda entry: entry.is_at(target), lambda: Client(timeout))
+    handover.request_move(leader.api, leader.etcd, target.name, lambda entry: entry.is_at(target), lambda: Client(timeout))
 
 
-def release_leader_key(topology: Topology, leading: Member, timeout: float) -> Optional[str]:
-    """Revoke the lease of the leader key if it doesn't name `leading`, which leads etcd. Return the host that it named, else None.
+def release_leader_key(topology: Topology, leader: Member, timeout: float) -> Optional[str]:
+    """Revoke the lease of the leader key if it doesn't name `leader`, which leads etcd. Return the host that it named, else None.
 
     This is safe, because only etcd's leader can lead HoraeMeta. Raises CallFailed.
     """
-    etcd = Etcd(leading.etcd, Client(timeout))
+    etcd = Etcd(leader.etcd, Client(timeout))
     stored = etcd.get(leader_key(topology))
-    if stored is None or not stored.lease or _names(stored.raw, leading):
+    if stored is None or not stored.lease or _names(stored.raw, leader):
         return None
     handover.revoke_leader_key(etcd, stored.lease)
     return next((member.host for member in topology.members if _names(stored.raw, member)), "a member that the inventory doesn't have")

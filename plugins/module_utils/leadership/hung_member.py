@@ -75,7 +75,7 @@ class HungMember:
     def end(self, timeout: float = TIMEOUT) -> float:
         """Wait until this member doesn't hang and the cluster has a leader that answers. Return the seconds. Raises TransferRefused.
 
-        `others` has the hosts of further hung members afterwards. They have to be ended on their own hosts.
+        Afterwards `others` lists the hosts of other hung members. They have to be ended on their own hosts.
         """
         waited = wait(self._poll, timeout, INTERVAL, clock=self.clock)
         if waited.missing is not None:
@@ -85,27 +85,27 @@ class HungMember:
         return waited.elapsed
 
     def _poll(self, elapsed: float) -> Optional[str]:
-        before = self.service.invocation()
+        invocation = self.service.invocation()
         observation = self.look()
         self.others = tuple(host for host in observation.hung if host != self.host)
-        own = observation.member(self.host)
-        leading = etcd_leader(observation)
-        if own is not None and own.hung:
+        state = observation.member(self.host)
+        leader_state = etcd_leader(observation)
+        if state is not None and state.hung:
             self._hung_since = elapsed if self._hung_since is None else self._hung_since
-            self._why = checks.sign_of_hang(own)
+            self._why = checks.sign_of_hang(state)
         step = self._cure.act(observation)
         if step:
             self.steps.append(step)
             return step
-        if own is not None and own.hung:
-            leads = leading is not None and leading.host == self.host
+        if state is not None and state.hung:
+            leads = leader_state is not None and leader_state.host == self.host
             # If other members hang too, one of them has to be killed first, as long as etcd keeps its quorum.
             refusal = transfer.stop_refusal(self.topology, observation, self.host)
             if refusal and leads and successor(self.topology, observation, self.host) is None:
                 return "%s hangs and leads, and no other member can take over: %s" % (self.host, transfer.nobody_else(self.topology, observation))
             if refusal and elapsed - (self._hung_since or 0.0) < SPARED:
                 return refusal
-            return self._kill(before, elapsed)
+            return self._kill(invocation, elapsed)
         problem = checks.member_problem(self.topology, observation, self.host)
         if problem is not None:
             return str(problem)
@@ -114,18 +114,18 @@ class HungMember:
         # A hung leader on another host has to be ended there if no member can take over.
         return None if observation.leader in self.others else checks.not_leading(observation)
 
-    def _kill(self, before: str, elapsed: float) -> str:
-        if self.service.invocation() != before:
+    def _kill(self, invocation: str, elapsed: float) -> str:
+        if self.service.invocation() != invocation:
             return "another process has just restarted HoraeMeta on %s" % self.host
-        if self._last_kill is not None and self._last_kill[0] == before and elapsed - self._last_kill[1] < ENDING:
+        if self._last_kill is not None and self._last_kill[0] == invocation and elapsed - self._last_kill[1] < ENDING:
             return self.steps[-1]
-        self._last_kill = (before, elapsed)
-        recent = self._recent()
-        if recent >= MOST:
+        self._last_kill = (invocation, elapsed)
+        recent_cures = self._recent()
+        if recent_cures >= MOST:
             raise TransferRefused(
                 "HoraeMeta on %s hangs again, after it was cured %d times in the last %.0f minutes, so the cause isn't just a badly timed election. "
                 "See /var/log/horaemeta/horaemeta.log there, and how many data nodes send heartbeats: docs/troubleshooting.md"
-                % (self.host, recent, PERIOD / 60)
+                % (self.host, recent_cures, PERIOD / 60)
             )
         self.service.kill()
         self.killed += 1
@@ -146,11 +146,11 @@ class HungMember:
 
     def _record(self, seconds: float) -> None:
         """Record that the member was killed. A failure is only reported, because the record is just history."""
-        cured = Cured(self._name, journal.text_of(journal.now()), "it %s; ended by a playbook" % self._why, round(seconds, 1))
+        cure = Cured(self._name, journal.text_of(journal.now()), "it %s; ended by a playbook" % self._why, round(seconds, 1))
         # Use the same key for every member that is tried.
         key = cures.key(self.topology.cluster, now_ms(), self._name)
         try:
-            through_any(self.topology, self.timeout, lambda etcd: cures.write(etcd, key, cured, cures.list_keys(etcd, self.topology.cluster)))
+            through_any(self.topology, self.timeout, lambda etcd: cures.write(etcd, key, cure, cures.list_keys(etcd, self.topology.cluster)))
         except CallFailed as error:
             self.steps.append("the cure couldn't be recorded: %s" % error)
 

@@ -71,9 +71,9 @@ class RestartProtection:
         shard_locks.wait_until_renewed(self._topology, self._node, clock=clock)
         if not self._in_step:
             return
-        known = self._until_tick(clock)
-        if known is not None:
-            clock.sleep(known)
+        delay = self._until_tick(clock)
+        if delay is not None:
+            clock.sleep(delay)
             return
         move = transfer.Move(self._topology, transfer.anybody_else, planned=True, clock=clock)
         moved = wait(move.poll, IN_STEP, 0.1, clock=clock).missing is None
@@ -83,9 +83,9 @@ class RestartProtection:
             clock.sleep((move.began - BEFORE_TICK - clock.monotonic()) % heartbeats.TICK)
 
     def _until_tick(self, clock: Clock) -> Optional[float]:
-        seen = transfer.look(self._topology)
-        leader = self._topology.member(seen.leader or "")
-        if leader is None or checks.not_leading(seen) is not None:
+        observation = transfer.look(self._topology)
+        leader = self._topology.member(observation.leader or "")
+        if leader is None or checks.not_leading(observation) is not None:
             return None
         return heartbeats.until_tick(self._topology, leader, BEFORE_TICK, clock=clock)
 
@@ -96,20 +96,20 @@ class RestartProtection:
         """
         if self._silent_after is None or (elapsed if silent else elapsed - REGISTERED) < self._silent_after:
             return None
-        unmoved = self._move.poll(elapsed)
-        if unmoved is None:
+        move_problem = self._move.poll(elapsed)
+        if move_problem is None:
             self._silent_after = None
-        return unmoved
+        return move_problem
 
-    def note_owners(self, seen: Observation, expect: Sequence[int], served: bool) -> Optional[str]:
+    def note_owners(self, observation: Observation, expect: Sequence[int], served: bool) -> Optional[str]:
         """Record the nodes that took over its shards; once it serves again, clear its own entry. Return an error, or None."""
-        view = (seen.cluster.view if seen.cluster else None) or {}
-        taken = any(self._node.name not in view.get(shard, (self._node.name,)) for shard in expect)
+        shard_map = (observation.cluster.view if observation.cluster else None) or {}
+        taken_over = any(self._node.name not in shard_map.get(shard, (self._node.name,)) for shard in expect)
         try:
-            if taken and not self._taken:
+            if taken_over and not self._taken:
                 moved_shards.note_return(self._topology, [self._node.host], REQUEST_TIMEOUT)
                 self._taken = True
-            if served and self._node.host in moved_shards.gave_back(self._topology, seen):
+            if served and self._node.host in moved_shards.gave_back(self._topology, observation):
                 moved_shards.note_restart(self._topology, self._node.host, REQUEST_TIMEOUT)
         except CallFailed as error:
             return "the list of daemons to restart couldn't be saved: %s" % error
@@ -127,11 +127,11 @@ class LeaderWait:
         self._cure = Cure(topology)
 
     def poll(self, _elapsed: float) -> Optional[str]:
-        seen = self._cure.judge(transfer.look(self._topology, suspects=self._cure.suspects))
-        return self._cure.act(seen) or self._missing(seen)
+        observation = self._cure.judge(transfer.look(self._topology, suspects=self._cure.suspects))
+        return self._cure.act(observation) or self._missing(observation)
 
-    def _missing(self, seen: Observation) -> Optional[str]:
-        return _leaderless(seen) or _cut_off(self._topology)
+    def _missing(self, observation: Observation) -> Optional[str]:
+        return _leader_problem(observation) or _cut_off(self._topology)
 
 
 class MemberWait(LeaderWait):
@@ -144,9 +144,9 @@ class MemberWait(LeaderWait):
         super().__init__(topology)
         self._host = host
 
-    def _missing(self, seen: Observation) -> Optional[str]:
-        problem = checks.member_problem(self._topology, seen, self._host)
-        return _leaderless(seen) if problem is None else str(problem)
+    def _missing(self, observation: Observation) -> Optional[str]:
+        problem = checks.member_problem(self._topology, observation, self._host)
+        return _leader_problem(observation) if problem is None else str(problem)
 
 
 class NodeWait:
@@ -159,8 +159,8 @@ class NodeWait:
         self._host = host
 
     def poll(self, _elapsed: float) -> Optional[str]:
-        seen = observe(self._topology, members=(), nodes=[self._host])
-        problem = checks.node_problem(self._topology, seen, self._host)
+        observation = observe(self._topology, members=(), nodes=[self._host])
+        problem = checks.node_problem(self._topology, observation, self._host)
         return "; ".join(filter(None, [problem.text, _cut_off(self._topology)])) if problem else None
 
 
@@ -180,20 +180,20 @@ class NodeShardsWait:
         self._cure = Cure(topology)
 
     def poll(self, elapsed: float) -> Optional[str]:
-        seen = self._cure.judge(observe(self._topology, nodes=[self._host], suspects=self._cure.suspects))
-        met = self._cure.act(seen)
-        if met:
-            return met
-        silent = checks.node_problem(self._topology, seen, self._host)
-        findings = [silent] if silent else checks.expected_problems(self._topology, seen, self._host, self._expect)
+        observation = self._cure.judge(observe(self._topology, nodes=[self._host], suspects=self._cure.suspects))
+        cure_step = self._cure.act(observation)
+        if cure_step:
+            return cure_step
+        node_problem = checks.node_problem(self._topology, observation, self._host)
+        findings = [node_problem] if node_problem else checks.expected_problems(self._topology, observation, self._host, self._expect)
         missing = "; ".join(problem.text for problem in findings) or None
         if self._protection is None:
             return missing
-        unnoted = self._protection.note_owners(seen, self._expect, missing is None)
+        record_error = self._protection.note_owners(observation, self._expect, missing is None)
         if missing is None:
-            return unnoted
-        unmoved = self._protection.move_leadership(elapsed, silent is not None)
-        return "%s; its shards aren't protected yet: %s" % (missing, unmoved) if unmoved else missing
+            return record_error
+        move_problem = self._protection.move_leadership(elapsed, node_problem is not None)
+        return "%s; its shards aren't protected yet: %s" % (missing, move_problem) if move_problem else missing
 
 
 class StopProtection:
@@ -214,8 +214,8 @@ class StopProtection:
         self._stopped = elapsed if self._stopped is None else self._stopped
         if elapsed - self._stopped < SILENT and elapsed < SLOW_STOP:
             return "%s has only just stopped" % self._host
-        unmoved = self._move.poll(elapsed)
-        return "the shards of %s aren't protected yet: %s" % (self._host, unmoved) if unmoved else None
+        move_problem = self._move.poll(elapsed)
+        return "the shards of %s aren't protected yet: %s" % (self._host, move_problem) if move_problem else None
 
     def stopped(self) -> None:
         """End the data node's locks. Call this once its process is dead."""
@@ -252,8 +252,8 @@ def until_protected(protection: Mapping[str, Any]) -> StopProtection:
         raise ValueError("the protection is wrong: %s" % error) from None
 
 
-def _leaderless(seen: Observation) -> Optional[str]:
-    return checks.not_leading(seen) if seen.leader else checks.disagreement(seen)
+def _leader_problem(observation: Observation) -> Optional[str]:
+    return checks.not_leading(observation) if observation.leader else checks.disagreement(observation)
 
 
 def _cut_off(topology: Topology) -> Optional[str]:

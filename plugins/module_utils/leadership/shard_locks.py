@@ -81,11 +81,11 @@ def wait_for_late_renewals(topology: Topology, timeout: float = REQUEST_TIMEOUT,
     return _wait_while(lambda lock: lock.tried_within(STOPPED), topology, topology.nodes, timeout, clock)
 
 
-def _wait_while(late: Callable[[ShardLock], bool], topology: Topology, nodes: Sequence[Node], timeout: float, clock: Clock) -> bool:
+def _wait_while(is_late: Callable[[ShardLock], bool], topology: Topology, nodes: Sequence[Node], timeout: float, clock: Clock) -> bool:
     """Wait while a lock is late. This is a precaution: if etcd doesn't answer or nothing is renewed, the restart is no worse than a crash."""
 
     def first_late(etcd: Etcd) -> Optional[str]:
-        return next((key for key, lock in locks_of(etcd, topology, *nodes) if late(lock)), None)
+        return next((key for key, lock in locks_of(etcd, topology, *nodes) if is_late(lock)), None)
 
     def poll(elapsed: float) -> Optional[str]:
         try:
@@ -120,11 +120,11 @@ def lock_holder(value: bytes) -> str:
     The name is the only field of HoraeDB's protobuf message ShardLockValue.
     """
     length = shift = 0
-    for at, byte in enumerate(value[1:], start=2):
+    for offset, byte in enumerate(value[1:], start=2):
         length |= (byte & 0x7F) << shift
         shift += 7
         if byte < 0x80:
-            name = value[at : at + length]
+            name = value[offset : offset + length]
             return name.decode(errors="replace") if value[:1] == b"\n" and len(name) == length else ""
     return ""
 

@@ -65,40 +65,40 @@ def look(topology: Topology, timeout: float = REQUEST_TIMEOUT, suspects: Sequenc
     return observe(topology, timeout, nodes=(), cluster=False, suspects=suspects)
 
 
-def anybody_else(host: str, before: str) -> bool:
-    return host != before
+def anybody_else(host: str, first_leader: str) -> bool:
+    return host != first_leader
 
 
-def stop_refusal(topology: Topology, seen: Observation, host: str) -> Optional[str]:
+def stop_refusal(topology: Topology, observation: Observation, host: str) -> Optional[str]:
     """Return why the member on `host` must not be stopped now: the quorum would be lost. None if it may be stopped.
 
     A single member and either of two healthy members may be stopped, because they could never be updated otherwise. If the
     quorum is already lost, there is nothing left to protect.
     """
-    voters = len([m for m in seen.etcd_members or () if not m.learner]) or len(topology.members)
-    healthy = [m.host for m in seen.members if m.voting]
+    voters = len([m for m in observation.etcd_members or () if not m.learner]) or len(topology.members)
+    healthy = [m.host for m in observation.members if m.voting]
     others = [name for name in healthy if name != host]
     quorum = voters // 2 + 1
-    two = voters == len(topology.members) == len(healthy) == 2
-    if voters == 1 or two or not healthy or len(others) >= quorum:
+    is_healthy_pair = voters == len(topology.members) == len(healthy) == 2
+    if voters == 1 or is_healthy_pair or not healthy or len(others) >= quorum:
         return None
-    lacking = [m.host for m in topology.members if m.host != host and m.host not in others]
-    help_ = "get %s healthy first" % ", ".join(lacking) if lacking else "it has members that the inventory doesn't have"
-    counts = (host, len(others), voters, quorum, help_)
+    unhealthy = [m.host for m in topology.members if m.host != host and m.host not in others]
+    remedy = "get %s healthy first" % ", ".join(unhealthy) if unhealthy else "it has members that the inventory doesn't have"
+    counts = (host, len(others), voters, quorum, remedy)
     return "stopping the member on %s would leave %d healthy voting members of %d, and the quorum is %d: %s" % counts
 
 
-def successor(topology: Topology, seen: Observation, wanted: Wanted, before: str) -> Optional[Member]:
-    """Return the first member of the inventory that is wanted, healthy, voting and in sync with the leader."""
+def successor(topology: Topology, observation: Observation, may_lead: Wanted, first_leader: str) -> Optional[Member]:
+    """Return the first member of the inventory that may lead and is healthy, voting and in sync."""
     for member in topology.members:
-        fit = member.host != seen.leader and checks.member_problem(topology, seen, member.host) is None
-        if fit and wanted(member.host, before):
+        eligible = member.host != observation.leader and checks.member_problem(topology, observation, member.host) is None
+        if eligible and may_lead(member.host, first_leader):
             return member
     return None
 
 
 class Move:
-    """Move the leadership until a wanted host has it. Each poll() is one attempt, and does nothing once this is true.
+    """Move the leadership until `may_lead` accepts the leader. Each poll() is one attempt, and does nothing once this is true.
 
     The leader is looked up for every attempt, because the previous one may be dead. A move is an election, at which the new
     leader may hang. The leadership then moves on to the next member, which may be the original leader.
@@ -107,7 +107,7 @@ class Move:
     def __init__(
         self,
         topology: Topology,
-        wanted: Wanted,
+        may_lead: Wanted,
         timeout: float = REQUEST_TIMEOUT,
         stopping: Optional[str] = None,
         planned: bool = False,
@@ -118,7 +118,7 @@ class Move:
         planned: wait for a gap between heartbeats, and record when the new leader began to lead.
         """
         self._topology = topology
-        self._wanted = wanted
+        self._wanted = may_lead
         self._timeout = timeout
         self._stopping = stopping
         self._planned = planned
@@ -137,35 +137,35 @@ class Move:
         self.blocked: Tuple[str, ...] = ()
 
     def poll(self, elapsed: float) -> Optional[str]:
-        """Return None once a wanted member leads and answers, otherwise what is missing. Raises TransferRefused.
+        """Return None once an accepted member leads and answers, otherwise what is missing. Raises TransferRefused.
 
         With `stopping`, also return None without a leader if there is no quorum left that a stop could cost.
         """
-        seen = self._cure.judge(look(self._topology, self._timeout, self._cure.suspects))
-        self.leader, self.blocked = seen.leader, ()
+        observation = self._cure.judge(look(self._topology, self._timeout, self._cure.suspects))
+        self.leader, self.blocked = observation.leader, ()
         # A hung leader counts as the first leader too. Once it has handed over, no other move is needed.
-        self.before = self.before or seen.leader
-        leading = etcd_leader(seen)
-        self._left = self._left or (leading is not None and self.before is not None and leading.host != self.before)
+        self.before = self.before or observation.leader
+        leader_state = etcd_leader(observation)
+        self._left = self._left or (leader_state is not None and self.before is not None and leader_state.host != self.before)
         # A first leader that was elected again after another member hung has received no heartbeats either, so it may lead.
         # This doesn't apply if the move failed and it never stopped leading.
-        before = "" if self._left and self._wanted is anybody_else else self.before or ""
-        met = self._cure.act(seen, lambda host: self._wanted(host, self.before or ""))
-        if met:
-            self.met.append(met)
+        first_leader = "" if self._left and self._wanted is anybody_else else self.before or ""
+        cure_step = self._cure.act(observation, lambda host: self._wanted(host, self.before or ""))
+        if cure_step:
+            self.met.append(cure_step)
             # The next leader has been elected just now.
             self._left = self._left or self.before is None
             self._unspared = None
-            return met
-        if leading is not None and leading.hung:
-            self.blocked = seen.hung
+            return cure_step
+        if leader_state is not None and leader_state.hung:
+            self.blocked = observation.hung
         if self._stopping:
-            refusal = stop_refusal(self._topology, seen, self._stopping)
-            spared = refusal is None and any(member.voting for member in seen.members)
+            refusal = stop_refusal(self._topology, observation, self._stopping)
+            can_stop = refusal is None and any(member.voting for member in observation.members)
             # Decide only after some time without a hang: a killed member is back some seconds later. Its successor may hang
             # too, and the quorum was then missing for 16 s.
-            self._hung = self._hung or bool(seen.hung)
-            self._unspared = None if spared or seen.hung else elapsed if self._unspared is None else self._unspared
+            self._hung = self._hung or bool(observation.hung)
+            self._unspared = None if can_stop or observation.hung else elapsed if self._unspared is None else self._unspared
             settled = self._unspared is not None and elapsed - self._unspared >= (CURED if self._hung else SETTLED)
             if refusal and settled:
                 raise TransferRefused(refusal)
@@ -173,24 +173,24 @@ class Move:
                 return refusal
             if settled:
                 return None
-        if seen.leader is None:
-            return nobody_leads(self._topology, seen)
-        if self._wanted(seen.leader, before):
-            missing = checks.not_leading(seen) or self._still_followed(seen)
+        if observation.leader is None:
+            return nobody_leads(self._topology, observation)
+        if self._wanted(observation.leader, first_leader):
+            missing = checks.not_leading(observation) or self._still_followed(observation)
             if missing is None:
-                self._remember(seen.leader)
+                self._remember(observation.leader)
             return missing
-        return self._ask(seen, before)
+        return self._ask(observation, first_leader)
 
     @property
     def began(self) -> Optional[float]:
         """The time when the new leader began to lead, by this process's clock; None if no move was requested."""
         return self._asked
 
-    def _still_followed(self, seen: Observation) -> Optional[str]:
+    def _still_followed(self, observation: Observation) -> Optional[str]:
         """Followers forward requests to the leader that they name, and these requests would fail once that member stops."""
         followers = [
-            member.host for member in seen.members if member.voting and member.host != self._stopping and member.leader == self._stopping
+            member.host for member in observation.members if member.voting and member.host != self._stopping and member.leader == self._stopping
         ]
         return "%s still forward requests to %s" % (" and ".join(followers), self._stopping) if self._stopping and followers else None
 
@@ -200,12 +200,12 @@ class Move:
         if self._planned and leader is not None and self._asked is not None and not self.met:
             heartbeats.remember(self._topology, leader, self._asked, self._timeout, self._clock)
 
-    def _ask(self, seen: Observation, before: str) -> str:
-        leader = self._topology.member(seen.leader or "")
-        target = successor(self._topology, seen, self._wanted, before)
+    def _ask(self, observation: Observation, first_leader: str) -> str:
+        leader = self._topology.member(observation.leader or "")
+        target = successor(self._topology, observation, self._wanted, first_leader)
         if leader is None or target is None:
-            self.blocked = seen.hung
-            return nobody_else(self._topology, seen)
+            self.blocked = observation.hung
+            return nobody_else(self._topology, observation)
         if self._planned:
             heartbeats.wait_for_gap(self._topology, leader, self._timeout, self._clock)
         try:
@@ -225,8 +225,8 @@ class Wish:
             members = ", ".join(member.host for member in topology.members)
             raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (host, members))
         rules: Dict[str, Wanted] = {
-            "away": lambda name, _before: name != host,
-            "at": lambda name, _before: name == host,
+            "away": lambda name, _first_leader: name != host,
+            "at": lambda name, _first_leader: name == host,
             "moved": anybody_else,
         }
         self._topology = topology
@@ -238,18 +238,18 @@ class Wish:
         """Predict the result from one observation, without changes. Raises TransferRefused."""
         if self._alone:
             return self._alone_moved()
-        seen = look(self._topology, self._timeout)
-        if seen.silent:
+        observation = look(self._topology, self._timeout)
+        if observation.silent:
             return Moved(None, None, "no member answers, so nothing is predicted")
-        refusal = stop_refusal(self._topology, seen, self._stopping) if self._stopping else None
-        if refusal or seen.leader is None:
-            raise TransferRefused(refusal or nobody_leads(self._topology, seen))
-        if self._wanted(seen.leader, seen.leader):
-            return Moved(seen.leader, seen.leader, "%s leads already" % seen.leader)
-        target = successor(self._topology, seen, self._wanted, seen.leader)
+        refusal = stop_refusal(self._topology, observation, self._stopping) if self._stopping else None
+        if refusal or observation.leader is None:
+            raise TransferRefused(refusal or nobody_leads(self._topology, observation))
+        if self._wanted(observation.leader, observation.leader):
+            return Moved(observation.leader, observation.leader, "%s leads already" % observation.leader)
+        target = successor(self._topology, observation, self._wanted, observation.leader)
         if target is None:
-            raise TransferRefused(nobody_else(self._topology, seen))
-        return Moved(seen.leader, target.host, "%s would hand its leadership to %s" % (seen.leader, target.host))
+            raise TransferRefused(nobody_else(self._topology, observation))
+        return Moved(observation.leader, target.host, "%s would hand its leadership to %s" % (observation.leader, target.host))
 
     def fulfil(self, timeout: float, clock: Clock = time) -> Moved:
         """Move the leadership and wait until it has moved. Raises TransferRefused. `timeout` doesn't include the wait for shard locks."""
@@ -257,12 +257,12 @@ class Wish:
             if self._stopping:
                 shard_locks.wait_for_late_renewals(self._topology, self._timeout, clock)
             return self._alone_moved()
-        moved = self._move(timeout, clock)
+        first_move = self._move(timeout, clock)
         # An election in the meantime may have returned the leadership to the member that is about to be stopped. Without a quorum no lock is renewed.
-        if self._stopping and moved.after is not None and shard_locks.wait_for_late_renewals(self._topology, self._timeout, clock):
-            again = self._move(timeout, clock)
-            return replace(again, before=moved.before) if again.before != again.after else moved
-        return moved
+        if self._stopping and first_move.after is not None and shard_locks.wait_for_late_renewals(self._topology, self._timeout, clock):
+            second_move = self._move(timeout, clock)
+            return replace(second_move, before=first_move.before) if second_move.before != second_move.after else first_move
+        return first_move
 
     def _move(self, timeout: float, clock: Clock) -> Moved:
         move = Move(self._topology, self._wanted, self._timeout, self._stopping, planned=True, clock=clock)
@@ -280,32 +280,32 @@ class Wish:
         if waited.missing is not None:
             raise TransferRefused("the leadership hasn't moved after %.0f s: %s" % (waited.elapsed, waited.missing))
         if move.leader is None:
-            why = "no member is healthy, so a stop can't cost the quorum"
+            reason = "no member is healthy, so a stop can't cost the quorum"
         elif move.before == move.leader:
-            why = "%s leads already" % move.leader
+            reason = "%s leads already" % move.leader
         else:
-            why = "%s handed its leadership to %s" % (move.before, move.leader)
-        return Moved(move.before, move.leader, "; ".join([*move.met, why]), waited.elapsed)
+            reason = "%s handed its leadership to %s" % (move.before, move.leader)
+        return Moved(move.before, move.leader, "; ".join([*move.met, reason]), waited.elapsed)
 
     @property
     def _alone(self) -> bool:
         return len(self._topology.members) == 1
 
     def _alone_moved(self) -> Moved:
-        only = self._topology.members[0].host
+        host = self._topology.members[0].host
         if self._wanted is anybody_else:
             raise TransferRefused(
-                "%s is the only member, so its leadership can't be moved. Restart it instead, which has the same effect on absent data nodes" % only
+                "%s is the only member, so its leadership can't be moved. Restart it instead, which has the same effect on absent data nodes" % host
             )
-        return Moved(only, only, "%s is the only member, so its leadership can't be moved" % only)
+        return Moved(host, host, "%s is the only member, so its leadership can't be moved" % host)
 
 
-def nobody_leads(topology: Topology, seen: Observation) -> str:
+def nobody_leads(topology: Topology, observation: Observation) -> str:
     """Describe why no leader is known."""
-    return "; ".join(str(problem) for problem in checks.member_problems(topology, seen)) or checks.disagreement(seen)
+    return "; ".join(str(problem) for problem in checks.member_problems(topology, observation)) or checks.disagreement(observation)
 
 
-def nobody_else(topology: Topology, seen: Observation) -> str:
+def nobody_else(topology: Topology, observation: Observation) -> str:
     """Describe which member leads and why no other member can take over."""
-    findings = [str(problem) for problem in checks.member_problems(topology, seen)]
-    return "%s leads, and no other member can take over: %s" % (seen.leader, "; ".join(findings) or "there is none that may")
+    findings = [str(problem) for problem in checks.member_problems(topology, observation)]
+    return "%s leads, and no other member can take over: %s" % (observation.leader, "; ".join(findings) or "there is none that may")

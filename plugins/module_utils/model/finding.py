@@ -11,13 +11,13 @@ from typing import Any, Callable, Dict, Iterable, Iterator, List, Sequence, Tupl
 
 ERROR = "error"
 WARNING = "warning"
-# A sentence has the names of this many hosts, and the number of the others.
+# A message names this many hosts and counts the others.
 _NAMED_HOSTS = 10
 
 
 @dataclass(frozen=True)
 class Finding:
-    """`what` has the mistake with its values, `change` the variable to change or the command to run."""
+    """A finding. `what`: the mistake with its values. `change`: the variable to change or the command to run."""
 
     rule: str
     hosts: Tuple[str, ...]
@@ -46,16 +46,16 @@ class Rule:
     look: Callable[..., Faults]
 
     def __call__(self, *facts: Any) -> List[Finding]:
-        return [Finding(self.id, tuple(hosts), what, change, self.severity) for hosts, what, change in self.look(*facts)]
+        return [Finding(self.id, tuple(hosts), mistake, change, self.severity) for hosts, mistake, change in self.look(*facts)]
 
 
 def rule(rule_id: str, severity: str = ERROR) -> Callable[[Callable[..., Faults]], Rule]:
     """Turn the function below into a rule with this id and severity."""
 
-    def made(look: Callable[..., Faults]) -> Rule:
-        return Rule(rule_id, severity, look)
+    def decorator(check: Callable[..., Faults]) -> Rule:
+        return Rule(rule_id, severity, check)
 
-    return made
+    return decorator
 
 
 def named(hosts: Sequence[str]) -> str:

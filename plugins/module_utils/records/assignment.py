@@ -37,20 +37,20 @@ class Assignment:
     to_restart: Tuple[str, ...] = ()
 
     def rename(self, former: str, name: str) -> Assignment:
-        def now(node: str) -> str:
+        def new_name(node: str) -> str:
             return name if node == former else node
 
-        shards = {shard: now(node) for shard, node in self.shards.items()}
-        nodes, to_restart = tuple(map(now, self.nodes)), tuple(map(now, self.to_restart))
+        shards = {shard: new_name(node) for shard, node in self.shards.items()}
+        nodes, to_restart = tuple(map(new_name, self.nodes)), tuple(map(new_name, self.to_restart))
         return replace(self, shards=shards, nodes=nodes, renamed={**self.renamed, name: former}, to_restart=to_restart)
 
     def known_to(self, names: Collection[str]) -> Assignment:
         """Return the record for a cluster with these data nodes. If a move was reverted, restore the node's former name."""
-        found = self
+        record = self
         for name, former in self.renamed.items():
             if name not in names and former in names:
-                found = found.rename(former=name, name=former)
-        return found
+                record = record.rename(former=name, name=former)
+        return record
 
     def to_json(self, indent: Optional[int] = None) -> str:
         return json.dumps(
@@ -97,28 +97,28 @@ def write(topology: Topology, record: Assignment, revision: int, timeout: float)
     timeout: seconds for each request. Raises CallFailed if no member answers.
     """
 
-    def once(etcd: Etcd) -> bool:
+    def try_write(etcd: Etcd) -> bool:
         if etcd.replace(key(topology.cluster), record.to_json(), revision):
             return True
         # An earlier request without an answer may have succeeded.
         stored = etcd.get(key(topology.cluster))
         return stored is not None and stored.value == record.to_json()
 
-    return through_any(topology, timeout, once, Patience())
+    return through_any(topology, timeout, try_write, Patience())
 
 
-def change(topology: Topology, changed: Callable[[Assignment], Assignment], timeout: float, patience: Optional[Patience] = None) -> None:
-    """Apply `changed` to the record, if there is a readable one. Raises CallFailed."""
+def change(topology: Topology, transform: Callable[[Assignment], Assignment], timeout: float, patience: Optional[Patience] = None) -> None:
+    """Apply `transform` to the record, if there is a readable one. Raises CallFailed."""
 
-    def written(value: Optional[str]) -> Optional[str]:
+    def new_value(value: Optional[str]) -> Optional[str]:
         try:
-            found = Assignment.from_json(value or "")
+            record = Assignment.from_json(value or "")
         except ValueError:
             return None
-        wanted = changed(found)
-        return None if wanted == found else wanted.to_json()
+        updated = transform(record)
+        return None if updated == record else updated.to_json()
 
-    through_any(topology, timeout, lambda etcd: etcd.change(key(topology.cluster), written), patience)
+    through_any(topology, timeout, lambda etcd: etcd.change(key(topology.cluster), new_value), patience)
 
 
 def changed_meanwhile(cluster: str) -> str:

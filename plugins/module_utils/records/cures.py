@@ -50,7 +50,7 @@ def key(cluster: str, milliseconds: int, member: str) -> str:
 
 def list_keys(etcd: Etcd, cluster: str) -> List[str]:
     """Return the keys of the readable records in the order of their creation, because the hosts' clocks may differ. Raises CallFailed."""
-    return [name for name, stored in etcd.range(prefix(cluster), by_creation=True).items() if _readable(stored.value)]
+    return [name for name, stored in etcd.range(prefix(cluster), by_creation=True).items() if _parse(stored.value)]
 
 
 def write(etcd: Etcd, cure_key: str, cured: Cured, existing_keys: Iterable[str] = ()) -> None:
@@ -68,9 +68,9 @@ def in_a_row(keys: Iterable[str], member: str, since: int, period: float = PERIO
 
     A cure counts for `period` seconds, and the clock of its host may be as far ahead. A later time means that a clock was set back.
     """
-    named = (key.rsplit("/", 1)[-1].partition("-") for key in reversed(list(keys)))
-    own = takewhile(lambda parts: parts[2] == member, named)
-    return sum(moment.isdigit() and 0 < int(moment) - since < 2000 * period for moment, _dash, _member in own)
+    key_parts = (key.rsplit("/", 1)[-1].partition("-") for key in reversed(list(keys)))
+    member_cures = takewhile(lambda parts: parts[2] == member, key_parts)
+    return sum(moment.isdigit() and 0 < int(moment) - since < 2000 * period for moment, _dash, _member in member_cures)
 
 
 def count_recent(keys: Iterable[str], member: str, period: float = PERIOD) -> int:
@@ -79,12 +79,12 @@ def count_recent(keys: Iterable[str], member: str, period: float = PERIOD) -> in
     return in_a_row(keys, member, int((time.time() - period) * 1000), period)
 
 
-def read(found: Mapping[str, str]) -> Tuple[Cured, ...]:
+def read(records: Mapping[str, str]) -> Tuple[Cured, ...]:
     """Parse the records, key -> value, in their order. Unreadable records are skipped, because they are only history."""
-    return tuple(cured for _key, value in sorted(found.items()) for cured in _readable(value))
+    return tuple(cured for _key, value in sorted(records.items()) for cured in _parse(value))
 
 
-def _readable(text: str) -> List[Cured]:
+def _parse(text: str) -> List[Cured]:
     try:
         data: Any = json.loads(text)
         return [Cured(str(data["member"]), str(data["at"]), str(data["why"]), float(data.get("seconds") or 0))]

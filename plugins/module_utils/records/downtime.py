@@ -38,13 +38,13 @@ def key(cluster: str) -> str:
 def from_json(text: str) -> Dict[str, Downtime]:
     """Parse the record. Raises ValueError with a message for operators."""
     try:
-        return {str(host): Downtime(str(one["since"]), str(one["who"]), bool(one.get("by_hand"))) for host, one in json.loads(text).items()}
+        return {str(host): Downtime(str(entry["since"]), str(entry["who"]), bool(entry.get("by_hand"))) for host, entry in json.loads(text).items()}
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise ValueError("it isn't a list of downtimes (%s: %s)" % (type(error).__name__, error)) from None
 
 
 def to_json(downtimes: Downtimes) -> str:
-    return json.dumps({host: asdict(one) for host, one in sorted(downtimes.items())})
+    return json.dumps({host: asdict(entry) for host, entry in sorted(downtimes.items())})
 
 
 def noted(topology: Topology, host: str, timeout: float = REQUEST_TIMEOUT) -> Optional[Downtime]:
@@ -59,17 +59,17 @@ def change(topology: Topology, host: str, downtime: Optional[Downtime], timeout:
     An existing downtime keeps its start time, and stays `by_hand` once it is. Raises CallFailed, and ValueError if the record can't be read.
     """
 
-    before: Optional[Downtime] = None
+    previous: Optional[Downtime] = None
 
-    def changed(value: Optional[str]) -> Optional[str]:
-        nonlocal before
-        found = from_json(value) if value else {}
-        before = found.get(host)
-        taken_over = before is not None and downtime is not None and downtime.by_hand and not before.by_hand
-        if (before is None) == (downtime is None) and not taken_over:
+    def new_value(value: Optional[str]) -> Optional[str]:
+        nonlocal previous
+        downtimes = from_json(value) if value else {}
+        previous = downtimes.get(host)
+        taken_over = previous is not None and downtime is not None and downtime.by_hand and not previous.by_hand
+        if (previous is None) == (downtime is None) and not taken_over:
             return None
-        others = {name: one for name, one in found.items() if name != host}
-        return to_json({**others, host: replace(before or downtime, by_hand=downtime.by_hand)} if downtime else others)
+        others = {name: entry for name, entry in downtimes.items() if name != host}
+        return to_json({**others, host: replace(previous or downtime, by_hand=downtime.by_hand)} if downtime else others)
 
-    through_any(topology, timeout, lambda etcd: etcd.change(key(topology.cluster), changed), Patience())
-    return before
+    through_any(topology, timeout, lambda etcd: etcd.change(key(topology.cluster), new_value), Patience())
+    return previous

@@ -122,13 +122,13 @@ class JournalEntry:
 
     def lines(self) -> List[str]:
         """Describe the entry for operators: a summary, the changed versions, and the error."""
-        took = ""
+        duration = ""
         if self.ended:
-            took = " after %.0f s" % (time_of(self.ended) - time_of(self.operation.since)).total_seconds()
-        doing = self.steps[-1].name if self.steps else "its checks"
-        how = {OK: "ok", RUNNING: "running: %s" % doing, INTERRUPTED: "interrupted during: %s" % doing, FAILED: "FAILED during: %s" % doing}
-        who = "%s by %s on %s" % (self.operation.what, self.operation.who, self.operation.controller)
-        lines = ["%s  %s  %s%s" % (self.operation.since, who, how.get(self.result, self.result), took)]
+            duration = " after %.0f s" % (time_of(self.ended) - time_of(self.operation.since)).total_seconds()
+        step = self.steps[-1].name if self.steps else "its checks"
+        descriptions = {OK: "ok", RUNNING: "running: %s" % step, INTERRUPTED: "interrupted during: %s" % step, FAILED: "FAILED during: %s" % step}
+        title = "%s by %s on %s" % (self.operation.what, self.operation.who, self.operation.controller)
+        lines = ["%s  %s  %s%s" % (self.operation.since, title, descriptions.get(self.result, self.result), duration)]
         lines += ["    %s" % line for line in changes(self.before, self.after)]
         if self.message and self.result != OK:
             lines.append("    %s" % headline(self.message))
@@ -145,28 +145,28 @@ class Journal:
 
     def entries(self) -> List[JournalEntry]:
         """Return the readable entries, oldest first."""
-        found = through_any(self._topology, self._timeout, lambda etcd: etcd.range(prefix(self._topology.cluster)), self._patience)
-        return [entry for entry in (_readable(stored.value) for stored in found.values()) if entry is not None]
+        records = through_any(self._topology, self._timeout, lambda etcd: etcd.range(prefix(self._topology.cluster)), self._patience)
+        return [entry for entry in (_parse(stored.value) for stored in records.values()) if entry is not None]
 
     def open(self, operation: Operation) -> None:
         """Create the entry. Call this with the lock, so that other entries without a result belong to interrupted runs."""
 
-        def tidy(etcd: Etcd) -> None:
-            found = etcd.range(prefix(self._topology.cluster))
-            for name, stored in found.items():
-                entry = _readable(stored.value)
+        def create_entry(etcd: Etcd) -> None:
+            records = etcd.range(prefix(self._topology.cluster))
+            for name, stored in records.items():
+                entry = _parse(stored.value)
                 if entry is not None and entry.operation.id != operation.id and entry.interrupted() != entry:
                     etcd.put(name, entry.interrupted().to_json())
-            if self._key(operation) not in found:
+            if self._key(operation) not in records:
                 etcd.put(self._key(operation), JournalEntry(operation).to_json())
-            for name in too_many([*found, self._key(operation)]):
+            for name in too_many([*records, self._key(operation)]):
                 etcd.delete(name)
 
-        through_any(self._topology, self._timeout, tidy, self._patience)
+        through_any(self._topology, self._timeout, create_entry, self._patience)
 
     def read(self, operation: Operation) -> JournalEntry:
         stored = through_any(self._topology, self._timeout, lambda etcd: etcd.get(self._key(operation)), self._patience)
-        return (_readable(stored.value) if stored else None) or JournalEntry(operation)
+        return (_parse(stored.value) if stored else None) or JournalEntry(operation)
 
     def write(self, entry: JournalEntry, operation: Operation) -> None:
         through_any(self._topology, self._timeout, lambda etcd: etcd.put(self._key(operation), entry.to_json()), self._patience)
@@ -178,7 +178,7 @@ class Journal:
         return key(self._topology.cluster, operation)
 
 
-def _readable(text: str) -> Optional[JournalEntry]:
+def _parse(text: str) -> Optional[JournalEntry]:
     try:
         return JournalEntry.from_json(text)
     except ValueError:
@@ -189,11 +189,11 @@ def changes(before: Daemons, after: Daemons) -> List[str]:
     """Describe the changed daemons: one line for each change, with all of its hosts."""
     hosts: Dict[str, List[str]] = {}
     for host, daemons in after.items():
-        for daemon, now in daemons.items():
+        for daemon, new in daemons.items():
             old = before.get(host, {}).get(daemon, {})
-            if old.get("generation") != now.get("generation"):
-                hosts.setdefault(_change(daemon, old, now), []).append(host)
-    return ["%s on %s" % (what, ", ".join(names)) for what, names in hosts.items()]
+            if old.get("generation") != new.get("generation"):
+                hosts.setdefault(_describe_change(daemon, old, new), []).append(host)
+    return ["%s on %s" % (change, ", ".join(names)) for change, names in hosts.items()]
 
 
 def headline(message: str) -> str:
@@ -206,16 +206,16 @@ def headline(message: str) -> str:
 
 def epilogue(operation: Operation, message: str, before: Daemons, after: Daemons, lock: str = "") -> str:
     """Return the final message of a failed run: the state of the cluster and of its lock, and the next command."""
-    runs: Dict[str, List[str]] = {}
+    hosts_by_version: Dict[str, List[str]] = {}
     for host, daemons in after.items():
-        for daemon, now_ in daemons.items():
-            runs.setdefault(("%s %s" % (daemon, _version(now_))).strip(), []).append(host)
+        for daemon, state in daemons.items():
+            hosts_by_version.setdefault(("%s %s" % (daemon, _version(state))).strip(), []).append(host)
     changed = changes(before, after)
     return "\n  ".join(
         [
             "%s stopped: %s" % (operation.what, headline(message) or "see above"),
             "Changed so far: %s." % ("; ".join(changed) if changed else "no version and no configuration of a running daemon"),
-            "Installed: %s." % ("; ".join("%s on %s" % (what, ", ".join(hosts)) for what, hosts in runs.items()) or "unknown"),
+            "Installed: %s." % ("; ".join("%s on %s" % (label, ", ".join(hosts)) for label, hosts in hosts_by_version.items()) or "unknown"),
             "Fix the cause and run the playbook again. It resumes from here.%s" % (" " + lock if lock else ""),
         ]
     )
@@ -259,13 +259,13 @@ def time_of(text: str) -> datetime:
     return datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=timezone.utc)
 
 
-def _change(daemon: str, old: Mapping[str, Any], now: Mapping[str, Any]) -> str:
+def _describe_change(daemon: str, old: Mapping[str, Any], new: Mapping[str, Any]) -> str:
     """Describe one change without the digests, which differ between hosts. The entry itself has them."""
     if not old.get("generation"):
-        return ("%s %s, new" % (daemon, _version(now))).replace(" ,", ",")
-    if _version(old) != _version(now):
-        return "%s %s -> %s" % (daemon, _version(old), _version(now))
-    return ("%s %s, new configuration" % (daemon, _version(now))).replace(" ,", ",")
+        return ("%s %s, new" % (daemon, _version(new))).replace(" ,", ",")
+    if _version(old) != _version(new):
+        return "%s %s -> %s" % (daemon, _version(old), _version(new))
+    return ("%s %s, new configuration" % (daemon, _version(new))).replace(" ,", ",")
 
 
 def _version(daemon: Mapping[str, Any]) -> str:

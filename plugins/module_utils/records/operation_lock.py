@@ -100,9 +100,9 @@ class OperationLock:
         # The holder of the file lock may have created this cluster, and still be working on it.
         self._file_lock.refuse_others(operation, take_over)
         # A restore acquires the file first. The start time in the file is part of the journal entry's key.
-        held = self._etcd_lock.take(self._file_lock.held_by(operation) or operation, ttl, take_over)
-        self._journal.open(held)
-        return held
+        holder = self._etcd_lock.take(self._file_lock.held_by(operation) or operation, ttl, take_over)
+        self._journal.open(holder)
+        return holder
 
     def refuse_others(self, operation: Operation, lives: bool, take_over: Sequence[str] = ()) -> None:
         """Raise Held if acquire_lock() would. Change nothing."""
@@ -173,11 +173,11 @@ class EtcdLock:
         """Renew the lock. Acquire it again if it has expired. Raises Lost if another operation has it."""
         try:
             self.take(operation, ttl)
-        except Held as held:
+        except Held as error:
             raise Lost(
                 "the operation lock was taken over by %s. This run stops here; its completed steps remain. "
-                "Run the same command again after the other run has ended." % held.holder,
-                held.holder,
+                "Run the same command again after the other run has ended." % error.holder,
+                error.holder,
             ) from None
 
     def refuse_others(self, operation: Operation, take_over: Sequence[str] = ()) -> None:
@@ -196,7 +196,7 @@ class EtcdLock:
     def release(self, operation: Operation) -> bool:
         """Release the lock if this operation holds it. Return True if the lock is free now."""
 
-        def free(etcd: Etcd) -> bool:
+        def delete_lock(etcd: Etcd) -> bool:
             stored = etcd.get(self._key)
             if stored is None:
                 return True
@@ -205,7 +205,7 @@ class EtcdLock:
             etcd.revoke(stored.lease)
             return True
 
-        return self._do(free)
+        return self._do(delete_lock)
 
     def _take(self, etcd: Etcd, operation: Operation, ttl: int, take_over: Sequence[str]) -> Operation:
         value = _value(operation, ttl)
@@ -225,8 +225,8 @@ class EtcdLock:
                 return operation
         raise Unreachable(self._key, "it changed %d times during the attempts to acquire it" % RACES)
 
-    def _do(self, do: Callable[[Etcd], Done]) -> Done:
-        return through_any(self._topology, self._timeout, do, self._patience)
+    def _do(self, action: Callable[[Etcd], Done]) -> Done:
+        return through_any(self._topology, self._timeout, action, self._patience)
 
 
 class FileLock:
@@ -239,9 +239,9 @@ class FileLock:
     def take(self, operation: Operation, ttl: int, take_over: Sequence[str] = ()) -> Operation:
         """Acquire or renew the lock. Return its holder with the original start time. Raises Held."""
         with self._opened(os.O_RDWR | os.O_CREAT) as descriptor:
-            found = _read(descriptor)
-            self._refuse(found, operation, take_over)
-            holder = Operation.from_dict(found) if found.get("id") == operation.id else operation
+            content = _read(descriptor)
+            self._refuse(content, operation, take_over)
+            holder = Operation.from_dict(content) if content.get("id") == operation.id else operation
             data = dict(json.loads(_value(holder, ttl)), expires=self._clock() + ttl)
             os.ftruncate(descriptor, 0)
             os.pwrite(descriptor, json.dumps(data).encode(), 0)
@@ -255,8 +255,8 @@ class FileLock:
     def held_by(self, operation: Operation) -> Optional[Operation]:
         """Return the operation with its original start time if it holds the lock, or None."""
         with contextlib.suppress(FileNotFoundError), self._opened(os.O_RDONLY) as descriptor:
-            found = _read(descriptor)
-            return Operation.from_dict(found) if found.get("id") == operation.id else None
+            content = _read(descriptor)
+            return Operation.from_dict(content) if content.get("id") == operation.id else None
         return None
 
     def release(self, operation: Operation) -> None:

@@ -34,16 +34,16 @@ def key(cluster: str) -> str:
     return "/ansible/horaedb.cluster/%s/snapshot" % cluster
 
 
-def note(topology: Topology, taken: TakenSnapshot, timeout: float) -> None:
+def note(topology: Topology, snapshot: TakenSnapshot, timeout: float) -> None:
     """Record a snapshot. Raises CallFailed."""
-    through_any(topology, timeout, lambda etcd: etcd.put(key(topology.cluster), json.dumps(asdict(taken))))
+    through_any(topology, timeout, lambda etcd: etcd.put(key(topology.cluster), json.dumps(asdict(snapshot))))
 
 
 def last(topology: Topology, timeout: float, patience: Optional[Patience] = None) -> Optional[TakenSnapshot]:
     """Return the last snapshot, or None if there is no readable record. Raises CallFailed."""
     stored = through_any(topology, timeout, lambda etcd: etcd.get(key(topology.cluster)), patience)
     try:
-        taken = TakenSnapshot(**json.loads(stored.value)) if stored else None
-        return taken if taken and journal.time_of(taken.at) else None
+        snapshot = TakenSnapshot(**json.loads(stored.value)) if stored else None
+        return snapshot if snapshot and journal.time_of(snapshot.at) else None
     except (TypeError, ValueError):
         return None

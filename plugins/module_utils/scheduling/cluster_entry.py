@@ -12,19 +12,19 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.leader import SchedulingRefused
 
 
-def ensure(leader: HoraeMeta, wanted: ClusterEntry, only_look: bool = False) -> bool:
+def ensure(leader: HoraeMeta, desired: ClusterEntry, only_look: bool = False) -> bool:
     """Create the cluster or change its batch size. Return True if anything changes. Raises SchedulingRefused for fixed values, or CallFailed."""
-    existing = next((one for one in leader.clusters() if one.name == wanted.name), None)
+    existing = next((entry for entry in leader.clusters() if entry.name == desired.name), None)
     if existing is None:
         if not only_look:
-            leader.create_cluster(wanted)
+            leader.create_cluster(desired)
         return True
-    if replace(wanted, id=existing.id, batch_size=existing.batch_size) != existing:
+    if replace(desired, id=existing.id, batch_size=existing.batch_size) != existing:
         raise SchedulingRefused(
             "the cluster %s has %d nodes, %d shards and %s topology, which can't be changed. Create a new cluster for other values"
             % (existing.name, existing.min_node_count, existing.shard_total, existing.topology_type)
         )
-    changed = existing.batch_size != wanted.batch_size
+    changed = existing.batch_size != desired.batch_size
     if changed and not only_look:
-        leader.set_topology_type(wanted.name, wanted.topology_type, wanted.batch_size)
+        leader.set_topology_type(desired.name, desired.topology_type, desired.batch_size)
     return changed

@@ -42,14 +42,14 @@ def at_work(topology: Topology, host: Optional[str], timeout: float) -> Dict[str
 class ShardSchedule:
     """Each method returns True if it changes anything. Raises SchedulingRefused or CallFailed."""
 
-    def __init__(self, topology: Topology, timeout: float, only_look: bool = False, clock: Clock = time) -> None:
+    def __init__(self, topology: Topology, timeout: float, check_mode: bool = False, clock: Clock = time) -> None:
         if topology.static:
             raise SchedulingRefused(
                 "the cluster %s has static topology: a shard's data is on its data node's disk and wouldn't move with the shard" % topology.cluster
             )
         self._topology = topology
         self._timeout = timeout
-        self._only_look = only_look
+        self._only_look = check_mode
         self._clock = clock
 
     def freeze(self, frozen: bool) -> bool:
@@ -88,11 +88,11 @@ class ShardSchedule:
         """Return the leader after it has led for at least SETTLED seconds."""
         host = leader.leader_host(self._topology, self._timeout)
 
-        def young(elapsed: float) -> Optional[str]:
-            now = leader.leader_host(self._topology, self._timeout)
-            if now != host:
-                raise SchedulingRefused("HoraeMeta's leader changed from %s to %s. Run the same command again" % (host, now))
+        def poll(elapsed: float) -> Optional[str]:
+            current_host = leader.leader_host(self._topology, self._timeout)
+            if current_host != host:
+                raise SchedulingRefused("HoraeMeta's leader changed from %s to %s. Run the same command again" % (host, current_host))
             return None if elapsed >= SETTLED else "the leader may have been elected a moment ago"
 
-        wait(young, SETTLED + self._timeout, LOOK, clock=self._clock)
+        wait(poll, SETTLED + self._timeout, LOOK, clock=self._clock)
         return leader.client_of(self._topology, host, self._timeout)

@@ -19,10 +19,10 @@ def cluster_info(params: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the state of the cluster. `params`: the options in options.LOOK. Raises ValueError for a wrong option, but never for a fault of the cluster."""
     topology = options.topology_of(params)
     timeout = params["request_timeout"]
-    seen = settled(topology, timeout, params["settle"])
+    observation = settled(topology, timeout, params["settle"])
     result: Dict[str, Any] = {"operation": None, "journal": [], "snapshot": None, "schedule": None}
     if params["journal"] > 0:
-        silent = [member.host for member in seen.members if not member.reachable]
-        result = operation_lock.status(topology, timeout, params["journal"], silent)
-        result["schedule"] = shard_schedule.at_work(topology, seen.leader, timeout)
-    return {"changed": False, "observation": seen.to_dict(), "summary": summary(topology, seen), **result}
+        silent_hosts = [member.host for member in observation.members if not member.reachable]
+        result = operation_lock.status(topology, timeout, params["journal"], silent_hosts)
+        result["schedule"] = shard_schedule.at_work(topology, observation.leader, timeout)
+    return {"changed": False, "observation": observation.to_dict(), "summary": summary(topology, observation), **result}

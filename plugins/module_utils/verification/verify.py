@@ -50,8 +50,8 @@ class Failed(Failure):
 
     kind = "cluster.not_ready"
 
-    def __init__(self, head: str, problems: Sequence[str], forgotten: bool = False, hung: Sequence[str] = ()) -> None:
-        super().__init__("\n  ".join([head + ":", *problems]))
+    def __init__(self, heading: str, problems: Sequence[str], forgotten: bool = False, hung: Sequence[str] = ()) -> None:
+        super().__init__("\n  ".join([heading + ":", *problems]))
         self.problems = list(problems)
         self.forgotten = forgotten
         self.hung = list(hung)
@@ -77,16 +77,16 @@ class Gate:
     # Also wait until new data nodes of a dynamic cluster have shards.
     settled: bool = False
 
-    def look(self, cure: Cure, lost: Callable[[Observation], Collection[int]] = lambda _seen: ()) -> Tuple[Observation, List[Problem]]:
+    def look(self, cure: Cure, lost: Callable[[Observation], Collection[int]] = lambda _observation: ()) -> Tuple[Observation, List[Problem]]:
         """Read the cluster and return its problems. lost: returns the shards that are no longer waited for."""
         if self.scope == MEMBERS:
-            seen = cure.judge(observe(self.topology, self.request_timeout, nodes=(), cluster=False, suspects=cure.suspects))
-            return seen, checks.member_problems(self.topology, seen, self.away)
+            observation = cure.judge(observe(self.topology, self.request_timeout, nodes=(), cluster=False, suspects=cure.suspects))
+            return observation, checks.member_problems(self.topology, observation, self.away)
         if self.scope == NODES:
-            seen = observe(self.topology, self.request_timeout, members=(), cluster=False)
-            return seen, checks.node_problems(self.topology, seen, self.without)
-        seen = cure.judge(observe(self.topology, self.request_timeout, suspects=cure.suspects))
-        return seen, checks.problems(self.topology, seen, self.expect, self.without, self.away, lost(seen))
+            observation = observe(self.topology, self.request_timeout, members=(), cluster=False)
+            return observation, checks.node_problems(self.topology, observation, self.without)
+        observation = cure.judge(observe(self.topology, self.request_timeout, suspects=cure.suspects))
+        return observation, checks.problems(self.topology, observation, self.expect, self.without, self.away, lost(observation))
 
 
 class _Lost:
@@ -97,9 +97,9 @@ class _Lost:
         self._nodes = [node for node in gate.topology.nodes if node.host in gate.later]
         self._since: Dict[int, float] = {}
 
-    def permanently(self, seen: Observation, elapsed: float) -> List[int]:
+    def permanently(self, observation: Observation, elapsed: float) -> List[int]:
         """Return the shards that only return with a restart. Must be called for every check."""
-        missing = {shard: node for node in self._nodes for shard in checks.lost_shards(self._topology, seen, node.host)}
+        missing = {shard: node for node in self._nodes for shard in checks.lost_shards(self._topology, observation, node.host)}
         self._since = {shard: self._since.get(shard, elapsed) for shard in missing}
         return [shard for shard, node in missing.items() if elapsed - self._since[shard] > node.lock_ttl + OPENS]
 
@@ -115,29 +115,33 @@ class Passed:
 
 def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
     """Wait until there is no problem `stable` times in a row. Raises Failed with all remaining problems."""
-    seen = Observation((), ())
+    observation = Observation((), ())
     problems: List[Problem] = []
     hopeless_since: Optional[float] = None
     hung_since: Optional[float] = None
     cure = Cure(gate.topology, gate.request_timeout)
     lost = _Lost(gate)
 
-    def hopeless() -> bool:
+    def is_hopeless() -> bool:
         return bool(problems) and all(problem.kind == checks.FORGOTTEN for problem in problems)
 
-    def failed(elapsed: float, missing: str) -> Failed:
-        what = {MEMBERS: "the members aren't", NODES: "the data nodes aren't"}.get(gate.scope, "cluster %s isn't" % gate.topology.cluster)
-        return Failed("%s ready after waiting %.0f s" % (what, elapsed), [str(problem) for problem in problems] or [missing], hopeless(), seen.hung)
+    def failure(elapsed: float, missing: str) -> Failed:
+        subject = {MEMBERS: "the members aren't", NODES: "the data nodes aren't"}.get(gate.scope, "cluster %s isn't" % gate.topology.cluster)
+        return Failed(
+            "%s ready after waiting %.0f s" % (subject, elapsed), [str(problem) for problem in problems] or [missing], is_hopeless(), observation.hung
+        )
 
     def poll(elapsed: float) -> Optional[str]:
-        nonlocal seen, problems, hopeless_since, hung_since
-        seen, problems = gate.look(cure, lambda now: lost.permanently(now, elapsed))
+        nonlocal observation, problems, hopeless_since, hung_since
+        observation, problems = gate.look(cure, lambda current: lost.permanently(current, elapsed))
         if gate.settled and not gate.dry and elapsed < moved_shards.JOINS:
-            problems += [Problem(checks.SHARD, "data node %s has joined, but has no shard yet" % host) for host in moved_shards.joining(gate.topology, seen)]
-        cure_step = None if gate.dry else cure.act(seen)
-        hung_since = (elapsed if hung_since is None else hung_since) if seen.hung else None
-        if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keepers(gate.topology, seen.hung):
-            raise failed(elapsed, "")
+            problems += [
+                Problem(checks.SHARD, "data node %s has joined, but has no shard yet" % host) for host in moved_shards.joining(gate.topology, observation)
+            ]
+        cure_step = None if gate.dry else cure.act(observation)
+        hung_since = (elapsed if hung_since is None else hung_since) if observation.hung else None
+        if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keepers(gate.topology, observation.hung):
+            raise failure(elapsed, "")
         # Check mode starts and removes no daemons.
         blocking = [problem for problem in problems if not (gate.dry and problem.kind in (checks.SILENT, checks.STRANGER))]
         if not blocking:
@@ -147,13 +151,13 @@ def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
         elif hopeless_since is None:
             hopeless_since = elapsed
         elif elapsed - hopeless_since >= HOPELESS_AFTER:
-            raise failed(elapsed, str(blocking[0]))
+            raise failure(elapsed, str(blocking[0]))
         return str(blocking[0])
 
     waited = wait(poll, timeout, interval, stable)
     if waited.missing is not None:
-        raise failed(waited.elapsed, waited.missing)
-    return Passed(seen, tuple(str(problem) for problem in problems), waited.elapsed)
+        raise failure(waited.elapsed, waited.missing)
+    return Passed(observation, tuple(str(problem) for problem in problems), waited.elapsed)
 
 
 @dataclass(frozen=True)
@@ -167,34 +171,34 @@ class Proved:
 def proved(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Proved:
     """Write, flush and read through every data node. Raises Failed."""
     proof = write_read_test.Proof(topology, lambda: not Gate(topology).look(Cure(topology))[1], login=login)
-    head = "cluster %s looks ready but doesn't work" % topology.cluster
+    heading = "cluster %s looks ready but doesn't work" % topology.cluster
     try:
         waited = wait(proof.poll, timeout, interval)
     except write_read_test.NotProved as error:
-        raise Failed(head, [str(error), *proof.notes]) from error
+        raise Failed(heading, [str(error), *proof.notes]) from error
     if waited.missing is not None:
-        raise Failed("%s, even after waiting %.0f s" % (head, waited.elapsed), [waited.missing, *proof.notes])
+        raise Failed("%s, even after waiting %.0f s" % (heading, waited.elapsed), [waited.missing, *proof.notes])
     return Proved(tuple(proof.notes), waited.elapsed)
 
 
-def assignment_of(topology: Topology, seen: Observation) -> Assignment:
+def assignment_of(topology: Topology, observation: Observation) -> Assignment:
     """Return the assignment record for a cluster that is ready."""
-    view = (seen.cluster.view if seen.cluster else None) or {}
+    shard_map = (observation.cluster.view if observation.cluster else None) or {}
     return Assignment(
         cluster=topology.cluster,
         topology_type=topology.topology_type,
-        shards={shard: names[0] for shard, names in sorted(view.items())},
+        shards={shard: names[0] for shard, names in sorted(shard_map.items())},
         nodes=tuple(node.name for node in topology.nodes),
-        to_restart=tuple(node.name for node in topology.nodes if node.host in moved_shards.gave_back(topology, seen)),
+        to_restart=tuple(node.name for node in topology.nodes if node.host in moved_shards.gave_back(topology, observation)),
     )
 
 
-def write_record(topology: Topology, seen: Observation, wanted: Assignment, timeout: float) -> None:
+def write_record(topology: Topology, observation: Observation, record: Assignment, timeout: float) -> None:
     """Replace the record unless it has changed since it was read. Raises Failed."""
-    if seen.leader is None or seen.cluster is None:
+    if observation.leader is None or observation.cluster is None:
         raise Failed("the assignment of shards wasn't recorded", ["no leader was seen"])
     try:
-        written = assignment.write(topology, wanted, seen.cluster.record_revision, timeout)
+        written = assignment.write(topology, record, observation.cluster.record_revision, timeout)
     except CallFailed as error:
         raise Failed("the assignment of shards wasn't recorded", [str(error)]) from error
     if not written:
