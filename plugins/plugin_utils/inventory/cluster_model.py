@@ -31,9 +31,9 @@ UNKNOWN = "unknown"
 
 
 @rule("value.type")
-def value_type(hosts: Sequence[str], what: str, variable: str) -> Faults:
-    """Report a value of the wrong type. `what`: the value and the expected type."""
-    yield hosts, what, "Correct %s." % variable
+def value_type(hosts: Sequence[str], message: str, variable: str) -> Faults:
+    """Report a value of the wrong type. `message`: the value and the expected type."""
+    yield hosts, message, "Correct %s." % variable
 
 
 @rule("nodes.disagree")
@@ -101,21 +101,21 @@ class _Reader:
             return {}
         if isinstance(value, Mapping):
             return dict(value)
-        kind, how = "a single value", ""
+        kind, hint = "a single value", ""
         if isinstance(value, str) and value.lstrip().startswith("{"):
             # Ansible parses a dictionary in an INI file as Python, and leaves it as a text if that fails.
             kind = "a text"
-            how = """. An INI file needs Python's spelling (True, False, None); with -e write '{"%s": {...}}'""" % name.split(".")[0]
+            hint = """. An INI file needs Python's spelling (True, False, None); with -e write '{"%s": {...}}'""" % name.split(".")[0]
         elif isinstance(value, str):
-            kind, how = "a text", ". With Ansible Vault, encrypt its single values, not the whole dictionary"
+            kind, hint = "a text", ". With Ansible Vault, encrypt its single values, not the whole dictionary"
         elif isinstance(value, (list, tuple)):
             kind = "a list"
         # Don't show the value. It may be a decrypted table with secrets.
-        self._findings += value_type((self._host,), "%s is %s, which is not a dictionary%s." % (name, kind, how), name)
+        self._findings += value_type((self._host,), "%s is %s, which is not a dictionary%s." % (name, kind, hint), name)
         return {}
 
-    def _wrong(self, name: str, value: Any, wanted: str) -> None:
-        self._findings += value_type((self._host,), "%s is %r, which is not %s." % (name, value, wanted), name)
+    def _wrong(self, name: str, value: Any, expected: str) -> None:
+        self._findings += value_type((self._host,), "%s is %r, which is not %s." % (name, value, expected), name)
 
 
 class _Winner:
@@ -168,7 +168,7 @@ class _Way:
     etcd_addrs: Sequence[str]
 
 
-def _way(endpoint: str, proxy_port: int, members: Sequence[Member]) -> _Way:
+def _meta_addresses(endpoint: str, proxy_port: int, members: Sequence[Member]) -> _Way:
     """Return the addresses for an endpoint setting. With a single member no proxy is used.
 
     HoraeDB distributes its etcd requests over all addresses. If a member's host is down, each request to it takes 5 s and
@@ -180,7 +180,7 @@ def _way(endpoint: str, proxy_port: int, members: Sequence[Member]) -> _Way:
     return _Way((direct if endpoint in ("proxy", "direct") else endpoint) or UNKNOWN, ["%s:%d" % (m.address, m.client_port) for m in members])
 
 
-def _or(value: Any, derived: Any) -> Any:
+def _value_or_derived(value: Any, derived: Any) -> Any:
     """Return the operator's value, or the derived one if the variable is null."""
     return derived if value is None else value
 
@@ -193,16 +193,16 @@ def _keeper(values: Vars) -> bool:
 def _keys(daemon: str, read: _Reader, winner: _Winner, values: Vars, derived: Vars) -> Dict[str, Any]:
     """Return the effective values in the fields of the model. `derived`: the values of variables that are null."""
     readers: Mapping[Kind, Callable[[Any, str], Any]] = {Kind.PORT: read.port, Kind.NUMBER: read.number, Kind.TEXT: read.text, Kind.PATH: read.path}
-    rows, used = values_of_keys(daemon), {}
+    rows, effective = values_of_keys(daemon), {}
     for row in rows:
-        value = _or(values.get(row.name), derived.get(row.name))
+        value = _value_or_derived(values.get(row.name), derived.get(row.name))
         if row.kind in readers:
             value = readers[row.kind](*winner(row.key, row.environment, value, row.name))
-        used[row.name] = value
+        effective[row.name] = value
     return {
-        "ports": {row.name: used[row.name] for row in rows if row.kind is Kind.PORT},
-        "other_keys": {row.name: used[row.name] for row in rows if row.kind is not Kind.PORT and not row.field},
-        **{row.field: used[row.name] for row in rows if row.field},
+        "ports": {row.name: effective[row.name] for row in rows if row.kind is Kind.PORT},
+        "other_keys": {row.name: effective[row.name] for row in rows if row.kind is not Kind.PORT and not row.field},
+        **{row.field: effective[row.name] for row in rows if row.field},
     }
 
 
@@ -246,7 +246,7 @@ def _member(host: str, values: Vars, node_count: int, findings: List[Finding], o
     )
 
 
-def _node(host: str, values: Vars, members: Tuple[Member, ...], way: _Way, findings: List[Finding], overrides: Dict[str, str]) -> Node:
+def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _Way, findings: List[Finding], overrides: Dict[str, str]) -> Node:
     read = _Reader(host, findings)
     settings = read.table(values.get("horaedb_settings"), "horaedb_settings")
     winner = _Winner("horaedb", settings, read.table(values.get("horaedb_environment"), "horaedb_environment"), overrides)
@@ -256,8 +256,8 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], way: _Way, findi
     def storage(path: str, variable: str) -> Tuple[str, str]:
         """Return type and local directory of the object store or the WAL. The directory is empty for remote storage."""
         base = storage_table(read.table(values.get(variable), variable), data_dir, "Local")
-        over, name = winner(path, "", {}, variable)
-        table = merge(base, read.table(over, name)) if over is not None else {}
+        override, name = winner(path, "", {}, variable)
+        table = merge(base, read.table(override, name)) if override is not None else {}
         kind = read.text(table.get("type"), name + ".type")
         if kind not in ("Local", "RocksDB"):
             return kind, ""
@@ -268,12 +268,12 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], way: _Way, findi
     wal, wal_dir = storage("analytic.wal", "horaedb_wal")
     etcd_client = "cluster_deployment.etcd_client."
     has_users = winner("server.auth.enable", "", bool(values.get("horaedb_users")), "")[0] is True
-    derived = {"horaedb_server_addr": address, **_followed(members)}
+    derived = {"horaedb_server_addr": address, **_defaults_from_members(members)}
     return Node(
         host=host,
         address=address,
         data_dir=data_dir,
-        etcd_addrs=read.texts(*winner(etcd_client + "server_addrs", "ETCD_ADDRS", way.etcd_addrs, "")),
+        etcd_addrs=read.texts(*winner(etcd_client + "server_addrs", "ETCD_ADDRS", addresses.etcd_addrs, "")),
         store=store,
         store_dir=store_dir,
         wal=wal,
@@ -287,18 +287,18 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], way: _Way, findi
         former_meta_addr="",
         users_file=str(winner("server.auth.source", "", USERS_FILE, "")[0] or "") if has_users else "",
         # The file contains the address that the endpoint setting stands for.
-        **_keys("horaedb", read, winner, {**values, "horaedb_meta_endpoint": way.meta_addr}, derived),
+        **_keys("horaedb", read, winner, {**values, "horaedb_meta_endpoint": addresses.meta_addr}, derived),
     )
 
 
-def _followed(members: Sequence[Member]) -> Dict[str, Any]:
+def _defaults_from_members(members: Sequence[Member]) -> Dict[str, Any]:
     """Return the default values that a data node takes from the members."""
     fields = {row.name: row.field for row in values_of_keys("horaemeta")}
     followers = [row for row in values_of_keys("horaedb") if row.follows]
     return {row.name: (getattr(members[0], fields[row.follows]) if members else "") or UNKNOWN for row in followers}
 
 
-def _of_all(variable: str, nodes: Mapping[str, Vars], findings: List[Finding]) -> Any:
+def _common_value(variable: str, nodes: Mapping[str, Vars], findings: List[Finding]) -> Any:
     """Return the value of a cluster-wide variable from the first node. Different values are reported."""
     findings += nodes_disagree(variable, nodes)
     return next(iter(nodes.values())).get(variable)
@@ -336,12 +336,12 @@ def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> Built:
     endpoint, proxy_port = "", 0
     if nodes:
         read = _Reader(next(iter(nodes)), findings)
-        endpoint = read.text(_of_all("horaedb_meta_endpoint", nodes, findings), "horaedb_meta_endpoint")
-        proxy_port = read.port(_of_all("meta_proxy_port", nodes, findings), "meta_proxy_port")
+        endpoint = read.text(_common_value("horaedb_meta_endpoint", nodes, findings), "horaedb_meta_endpoint")
+        proxy_port = read.port(_common_value("meta_proxy_port", nodes, findings), "meta_proxy_port")
     overrides: Dict[str, Dict[str, str]] = {host: {} for host in (*members, *nodes)}
-    made = tuple(_member(host, values, len(nodes), findings, overrides[host]) for host, values in members.items())
-    way = _way(endpoint, proxy_port, made)
-    first = made[0] if made else None
+    member_models = tuple(_member(host, values, len(nodes), findings, overrides[host]) for host, values in members.items())
+    addresses = _meta_addresses(endpoint, proxy_port, member_models)
+    first = member_models[0] if member_models else None
     topology = Topology(
         cluster=first.cluster_name if first else "",
         topology_type=first.topology_type if first else "",
@@ -350,7 +350,7 @@ def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> Built:
         root_path=first.root_path if first else "",
         meta_endpoint=endpoint,
         proxy_port=proxy_port,
-        members=made,
-        nodes=tuple(_node(host, values, made, way, findings, overrides[host]) for host, values in nodes.items()),
+        members=member_models,
+        nodes=tuple(_node(host, values, member_models, addresses, findings, overrides[host]) for host, values in nodes.items()),
     )
     return Built(topology, findings, overrides)

@@ -53,5 +53,5 @@ def daemon_options(options: Mapping[str, Any]) -> dict[str, Any]:
     protection = {name: ready[name] for name in ("topology", "host", "in_step") if name in ready}
     if "protect_after" in ready:
         protection["silent_after"] = ready["protect_after"]
-    left = {name: value for name, value in ready.items() if name not in ("protect_after", "in_step")}
-    return {**options, "protection": protection, "ready": None if ready.get("kind") == "away" else left}
+    readiness = {name: value for name, value in ready.items() if name not in ("protect_after", "in_step")}
+    return {**options, "protection": protection, "ready": None if ready.get("kind") == "away" else readiness}

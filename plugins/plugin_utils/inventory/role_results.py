@@ -25,8 +25,8 @@ _FORMER_NAMES = {
 
 
 def value(hostvars: Mapping[str, Any], host: str, name: str, default: Any) -> Any:
-    here = host in hostvars and name in hostvars[host]
-    return hostvars[host][name] if here else default
+    is_set = host in hostvars and name in hostvars[host]
+    return hostvars[host][name] if is_set else default
 
 
 def result(hostvars: Mapping[str, Any], host: str, name: str) -> Mapping[str, Any]:
@@ -53,11 +53,11 @@ def checked_topology(preflight: Mapping[str, Any], groups: Mapping[str, Collecti
     if not moved:
         return text
     topology = json.loads(text)
-    for kind, group, left in (
+    for kind, group, cleared_fields in (
         ("members", "horaemeta_moved", {"former_client_port": 0, "former_client_url": ""}),
         ("nodes", "horaedb_moved", {"former_name": ""}),
     ):
-        topology[kind] = [{**daemon, **left} if daemon["host"] in moved.get(group, ()) else daemon for daemon in topology[kind]]
+        topology[kind] = [{**daemon, **cleared_fields} if daemon["host"] in moved.get(group, ()) else daemon for daemon in topology[kind]]
     return json.dumps(topology)
 
 
@@ -77,7 +77,7 @@ def daemons_in_use(hosts: list[str], hostvars: Mapping[str, Any]) -> dict[str, d
     moments: dict[str, dict[str, dict[str, Any]]] = {"before": {}, "after": {}}
     for host, results in daemon_results(hostvars, hosts).items():
         for daemon, registered in results.items():
-            for when, daemons in moments.items():
-                if registered.get(when):
-                    daemons.setdefault(host, {})[daemon] = registered[when]
+            for moment, daemons in moments.items():
+                if registered.get(moment):
+                    daemons.setdefault(host, {})[daemon] = registered[moment]
     return moments

@@ -25,13 +25,13 @@ _BYTE_ORDER_MARKS = (b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff")
 
 def unread_files(inventory: InventoryManager) -> list[str]:
     """Return the inventory files that Ansible couldn't read completely. Their hosts or variables are missing from the run."""
-    read = set(inventory._inventory.processed_sources)
+    processed = set(inventory._inventory.processed_sources)
     # Ansible stores absolute paths.
     sources = [source if "," in source else unfrackpath(source, follow=False) for source in inventory._sources if source]
     files = [file for source in sources for file in _files(source)]
     # If an INI file begins with a host, the byte order mark becomes part of its name.
     misnamed = [host.vars.get("inventory_file") for name, host in inventory.hosts.items() if re.match("\ufeff[^#;]", name)]
-    return [file for file in files if file in misnamed or file not in read and (file != _DEFAULT or os.path.exists(file))]
+    return [file for file in files if file in misnamed or file not in processed and (file != _DEFAULT or os.path.exists(file))]
 
 
 def _files(source: str) -> Iterator[str]:
@@ -78,8 +78,8 @@ def hidden_variable_files(inventory: InventoryManager, names: Mapping[str, Colle
     `names`: the groups under "group_vars", the hosts under "host_vars".
     """
     extensions = ("", *constants.YAML_FILENAME_EXTENSIONS)
-    places = [source if os.path.isdir(source) else os.path.dirname(source) for source in inventory._sources if source and "," not in source]
-    for folder, kind in itertools.product(sorted({*places, inventory._loader.get_basedir()}), names):
+    folders = [source if os.path.isdir(source) else os.path.dirname(source) for source in inventory._sources if source and "," not in source]
+    for folder, kind in itertools.product(sorted({*folders, inventory._loader.get_basedir()}), names):
         folder = os.path.join(folder, kind)
         similar: dict[str, list[str]] = {}
         for file in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():
@@ -89,5 +89,5 @@ def hidden_variable_files(inventory: InventoryManager, names: Mapping[str, Colle
             used = next((name + extension for extension in extensions if name + extension in files), name + ".yml")
             for file in files:
                 if file != used and (file.startswith(name) or os.path.splitext(file)[0] not in {*inventory.groups, *inventory.hosts}):
-                    read = os.path.join(folder, used)
-                    yield os.path.join(folder, file), read + "/" * os.path.isdir(read)
+                    used_path = os.path.join(folder, used)
+                    yield os.path.join(folder, file), used_path + "/" * os.path.isdir(used_path)

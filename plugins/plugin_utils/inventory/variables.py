@@ -74,10 +74,10 @@ class Variables:
         """Return the name of the play's strategy plugin."""
         return str(self._task._parent._play.strategy)
 
-    def hosts(self, role: str, given: Sequence[str] | None) -> list[str]:
-        """Return the daemon's inventory hosts: the given ones, or the group that `<role>_group` names."""
-        if given is not None:
-            return list(given)
+    def hosts(self, role: str, explicit_hosts: Sequence[str] | None) -> list[str]:
+        """Return the daemon's inventory hosts: `explicit_hosts`, or the group that `<role>_group` names."""
+        if explicit_hosts is not None:
+            return list(explicit_hosts)
         return list(self._task_vars["groups"].get(self.group(role), []))
 
     def names(self, host: str) -> frozenset[str]:
@@ -86,10 +86,10 @@ class Variables:
 
     def group(self, role: str) -> str:
         """Return the name of the daemon's group in this inventory."""
-        variable, usual = role + "_group", defaults(role)[role + "_group"]
-        name = self.of(self._task_vars["inventory_hostname"], {variable: usual})[variable]
+        variable, default = role + "_group", defaults(role)[role + "_group"]
+        name = self.of(self._task_vars["inventory_hostname"], {variable: default})[variable]
         # Other values are reported, together with the hosts of the default group.
-        return name if name and isinstance(name, str) else str(usual)
+        return name if name and isinstance(name, str) else str(default)
 
     def of_members(self, hosts: Sequence[str]) -> dict[str, dict[str, Any]]:
         return self._of_roles(hosts, *MEMBER_ROLES)
@@ -97,14 +97,14 @@ class Variables:
     def of_nodes(self, hosts: Sequence[str]) -> dict[str, dict[str, Any]]:
         return self._of_roles(hosts, *NODE_ROLES)
 
-    def of(self, host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
-        """Return variables of one host. `wanted`: name -> default."""
-        there = with_current_names(self._there(host))
-        templar = Templar(loader=self.loader, variables=there)
+    def of(self, host: str, default_values: Mapping[str, Any]) -> dict[str, Any]:
+        """Return variables of one host. `default_values`: name -> default."""
+        host_vars = with_current_names(self._there(host))
+        templar = Templar(loader=self.loader, variables=host_vars)
         values = {}
-        for name, default in wanted.items():
+        for name, default in default_values.items():
             try:
-                values[name] = plain(templar.template(there[name])) if name in there else default
+                values[name] = plain(templar.template(host_vars[name])) if name in host_vars else default
             except AnsibleError as error:
                 if self._collect:
                     self.failed.setdefault(name, {})[host] = str(error)
@@ -114,10 +114,10 @@ class Variables:
         return values
 
     def _of_roles(self, hosts: Sequence[str], *roles: str) -> dict[str, dict[str, Any]]:
-        wanted: dict[str, Any] = {"ansible_host": None}
+        default_values: dict[str, Any] = {"ansible_host": None}
         for role in roles:
-            wanted.update(defaults(role))
-        return {host: self.of(host, wanted) for host in hosts}
+            default_values.update(defaults(role))
+        return {host: self.of(host, default_values) for host in hosts}
 
     def _there(self, host: str) -> Mapping[str, Any]:
         if host == self._task_vars["inventory_hostname"]:
@@ -127,8 +127,8 @@ class Variables:
         if host not in self._others:
             hostvars = self._task_vars["hostvars"]
             manager = hostvars._variable_manager
-            there = manager.get_vars(
+            host_vars = manager.get_vars(
                 play=self._task._parent._play, host=manager._inventory.get_host(host), task=self._task, include_hostvars=False
             )
-            self._others[host] = {**there, "hostvars": hostvars}
+            self._others[host] = {**host_vars, "hostvars": hostvars}
         return self._others[host]

@@ -44,7 +44,7 @@ def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> lis
         rules = [wrong_source, ssh_port, container_network, balancer]
         if topology.node(host):
             rules += [wrong_user, users_twice, plain_passwords, unused_clients, wrong_protocol, wrong_certificate, certificate_expires, tls_port]
-        findings += [finding for judge in rules for finding in judge(HostAccess(topology, host, values[host]))]
+        findings += [finding for check in rules for finding in check(HostAccess(topology, host, values[host]))]
     return findings
 
 
@@ -55,16 +55,16 @@ def wrong_user(subject: HostAccess) -> Faults:
         if not name or re.search("[,:]", name) or _CONTROL_CHARACTER.search(name):
             reason = "A comma ends the name in HoraeDB's file, and a colon ends it in HTTP's basic authentication."
             # Without a space after the colon, YAML makes the password a part of the name.
-            shown = re.sub("(?s)([,:]).+", r"\1...", name)
-            yield (subject.host,), "%r in horaedb_users can't be the name of a user." % shown, reason + " Use a text without them."
+            masked_name = re.sub("(?s)([,:]).+", r"\1...", name)
+            yield (subject.host,), "%r in horaedb_users can't be the name of a user." % masked_name, reason + " Use a text without them."
         elif isinstance(value, Mapping) and set(value) != {"password"}:
             yield (subject.host,), "%s is a dictionary, and its only key must be `password`." % variable, "Correct %s." % variable
         elif not isinstance(password, str) or not password:
             yield (subject.host,), "the password of %s is empty, or YAML doesn't read it as a text." % variable, "Put the password into quotes."
         elif _CONTROL_CHARACTER.search(password.rstrip("\r\n")):
             # The rule value.type reports a line end.
-            what = "the password of %s contains a control character, which HTTP's basic authentication can't carry." % variable
-            yield (subject.host,), what, "Choose another password."
+            message = "the password of %s contains a control character, which HTTP's basic authentication can't carry." % variable
+            yield (subject.host,), message, "Choose another password."
 
 
 @rule("users.differ")
@@ -73,8 +73,8 @@ def users_differ(users_by_host: Mapping[str, Any]) -> Faults:
     first = next(iter(passwords), "")
     others = [host for host in passwords if passwords[host] != passwords[first]]
     if others:
-        what = "horaedb_users differs from its value on %s, but data nodes forward requests with the client's password." % first
-        yield others, what, "Set horaedb_users once for all data nodes."
+        message = "horaedb_users differs from its value on %s, but data nodes forward requests with the client's password." % first
+        yield others, message, "Set horaedb_users once for all data nodes."
 
 
 @rule("users.twice")
@@ -90,8 +90,8 @@ def wrong_users_file(topology: Topology, reasons: Mapping[str, str]) -> Faults:
     """reasons: data node -> why the operator's own file of users can't be used there."""
     for node in topology.nodes:
         if reasons.get(node.host):
-            what = "%s can't be the file of users: %s." % (node.users_file, reasons[node.host])
-            yield (node.host,), what, "Correct the file or horaedb_settings.server.auth.source, or use horaedb_users."
+            message = "%s can't be the file of users: %s." % (node.users_file, reasons[node.host])
+            yield (node.host,), message, "Correct the file or horaedb_settings.server.auth.source, or use horaedb_users."
 
 
 @rule("users.plain", WARNING)
@@ -111,8 +111,8 @@ def wrong_source(subject: HostAccess) -> Faults:
     for variable, sources in (("horaedb_cluster_administrators", access.administrators), ("horaedb_clients", access.clients or [])):
         for source in sources:
             if not _is_network(source):
-                what = "%s contains %r, which is not an IP address or the first address of a network with its prefix length." % (variable, source)
-                yield (subject.host,), what, "Write it like 192.0.2.7 or 192.0.2.0/24."
+                message = "%s contains %r, which is not an IP address or the first address of a network with its prefix length." % (variable, source)
+                yield (subject.host,), message, "Write it like 192.0.2.7 or 192.0.2.0/24."
 
 
 def _is_network(text: str) -> bool:
@@ -136,8 +136,8 @@ def wrong_protocol(subject: HostAccess) -> Faults:
 @rule("firewall.unused", WARNING)
 def unused_clients(subject: HostAccess) -> Faults:
     if subject.access.clients is not None and subject.access.firewall is None:
-        what = "horaedb_clients doesn't keep other hosts out, because horaedb_cluster_firewall isn't set."
-        yield (subject.host,), what, "Set it to true, or to false if another firewall protects the hosts."
+        message = "horaedb_clients doesn't keep other hosts out, because horaedb_cluster_firewall isn't set."
+        yield (subject.host,), message, "Set it to true, or to false if another firewall protects the hosts."
 
 
 @rule("firewall.ssh")
@@ -153,16 +153,16 @@ def container_network(subject: HostAccess) -> Faults:
     for variable in ("horaemeta_engine_options", "horaedb_engine_options"):
         options = subject.values[variable] if isinstance(subject.values.get(variable), list) else []
         if subject.access.firewall and any(_NETWORK_OPTION.match(str(option)) for option in options):
-            what = "%s publishes ports or selects a network, and packets to a container's own network bypass the firewall." % variable
-            yield (subject.host,), what, "Remove the option, because the daemons use the host's network."
+            message = "%s publishes ports or selects a network, and packets to a container's own network bypass the firewall." % variable
+            yield (subject.host,), message, "Remove the option, because the daemons use the host's network."
 
 
 @rule("firewall.balancer")
 def balancer(subject: HostAccess) -> Faults:
     topology, access = subject.topology, subject.access
     if access.firewall and topology.member(subject.host) and topology.meta_endpoint not in ("proxy", "direct") and not access.administrators:
-        what = "the firewall would block the load balancer in horaedb_meta_endpoint."
-        yield (subject.host,), what, "Add the addresses from which it connects to horaedb_cluster_administrators."
+        message = "the firewall would block the load balancer in horaedb_meta_endpoint."
+        yield (subject.host,), message, "Add the addresses from which it connects to horaedb_cluster_administrators."
 
 
 @rule("firewall.limit")
@@ -170,8 +170,8 @@ def limited_run(topology: Topology, run_hosts: Mapping[str, bool], is_running: b
     """run_hosts: host of a run with --limit -> whether the firewalls of the other hosts may block it."""
     excluded = [member.host for member in topology.members if member.host not in run_hosts]
     if excluded and run_hosts and all(run_hosts.values()) and not is_running:
-        what = "the members don't answer, and their firewalls may not admit this host yet, but --limit excludes %s." % named(excluded)
-        yield tuple(run_hosts), what, "Run horaedb.cluster.site or horaedb.cluster.move without --limit."
+        message = "the members don't answer, and their firewalls may not admit this host yet, but --limit excludes %s." % named(excluded)
+        yield tuple(run_hosts), message, "Run horaedb.cluster.site or horaedb.cluster.move without --limit."
 
 
 @rule("tls.certificate")

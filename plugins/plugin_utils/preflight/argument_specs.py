@@ -37,12 +37,12 @@ def problems(read: Variables, members: Sequence[str], nodes: Sequence[str]) -> l
     """Find missing variables and values of a wrong type on the hosts of this play."""
     findings = []
     for role, hosts in (*((role, members) for role in MEMBER_ROLES), *((role, nodes) for role in NODE_ROLES)):
-        wanted = {name: option.get("default") for name, option in options(role).items()}
-        values = {host: read.of(host, wanted) for host in hosts if host in read.play_hosts}
+        defaults = {name: option.get("default") for name, option in options(role).items()}
+        values = {host: read.of(host, defaults) for host in hosts if host in read.play_hosts}
         for name, option in options(role).items():
             findings += judged(role, name, option, _evaluated(read, name, values))
-    here = [host for host in dict.fromkeys((*members, *nodes)) if host in read.play_hosts]
-    findings += input_problems(read, here)
+    play_hosts = [host for host in dict.fromkeys((*members, *nodes)) if host in read.play_hosts]
+    findings += input_problems(read, play_hosts)
     for name, value in read.of(read.play_hosts[0], dict.fromkeys(NAMES_OF_NODES)).items():
         findings += unknown_node(name, value, nodes)
     return findings
@@ -50,9 +50,9 @@ def problems(read: Variables, members: Sequence[str], nodes: Sequence[str]) -> l
 
 def input_problems(read: Variables, hosts: Sequence[str], prefix: str = "") -> list[Finding]:
     """Check the inputs whose names begin with the prefix."""
-    wanted = {name: option for name, option in INPUTS.items() if name.startswith(prefix)}
-    values = {host: read.of(host, dict.fromkeys(wanted, _UNSET)) for host in hosts}
-    return [finding for name, option in wanted.items() for finding in judged("", name, option, _evaluated(read, name, values))]
+    inputs = {name: option for name, option in INPUTS.items() if name.startswith(prefix)}
+    values = {host: read.of(host, dict.fromkeys(inputs, _UNSET)) for host in hosts}
+    return [finding for name, option in inputs.items() for finding in judged("", name, option, _evaluated(read, name, values))]
 
 
 @rule("value.host")
@@ -93,7 +93,7 @@ def judged(role: str, name: str, option: Mapping[str, Any], values: Mapping[str,
     option = {key: value for key, value in option.items() if key != "choices" or not role or name.endswith("_install_method")}
     # Ansible validates a role's options again in a user's play, and refuses null for options with a default.
     may_be_null = "default" not in option if role else option["type"] == "dict" or name in LOGIN
-    wrong: dict[option_values.Problem, list[str]] = {}
+    hosts_by_problem: dict[option_values.Problem, list[str]] = {}
     for host, value in values.items():
         if value is None and may_be_null:
             continue
@@ -101,7 +101,7 @@ def judged(role: str, name: str, option: Mapping[str, Any], values: Mapping[str,
         if role and option["type"] == "path":
             problems += option_values.host_path(name, value)
         for problem in problems:
-            wrong.setdefault(problem, []).append(host)
-    for (variable, what), hosts in wrong.items():
-        findings += value_type(hosts, what, variable)
+            hosts_by_problem.setdefault(problem, []).append(host)
+    for (variable, message), hosts in hosts_by_problem.items():
+        findings += value_type(hosts, message, variable)
     return findings

@@ -63,23 +63,23 @@ def problems(
                 continue
             findings += doubtful_source(role, users, remarks)
             if path:
-                findings += _unfit(role, named(binary["src"]), path, [states[host] for host in users if host in states])
+                findings += _incompatible_hosts(role, named(binary["src"]), path, [states[host] for host in users if host in states])
     return findings
 
 
-def _unfit(role: str, named: str, path: pathlib.Path, states: Sequence[HostState]) -> Faults:
+def _incompatible_hosts(role: str, source_name: str, path: pathlib.Path, states: Sequence[HostState]) -> Faults:
     """Yield the hosts on which the program can't run."""
-    whys: dict[str, list[str]] = {}
-    needs = needed_glibc(path)
+    hosts_by_reason: dict[str, list[str]] = {}
+    required_glibc = needed_glibc(path)
     for state in states:
-        built = foreign_architecture(path, state.architecture)
-        if built:
-            whys.setdefault("%s is built for %s, and the host is %s." % (named, built, state.architecture), []).append(state.host)
-        elif state.glibc and state.glibc < needs:
-            words = (".".join(map(str, version)) for version in (needs, state.glibc))
-            whys.setdefault("%s needs glibc %s, and the host has %s." % (named, *words), []).append(state.host)
-    for why, hosts in whys.items():
-        yield from refused_binary(role, hosts, Refused(why))
+        architecture = foreign_architecture(path, state.architecture)
+        if architecture:
+            hosts_by_reason.setdefault("%s is built for %s, and the host is %s." % (source_name, architecture, state.architecture), []).append(state.host)
+        elif state.glibc and state.glibc < required_glibc:
+            versions = (".".join(map(str, version)) for version in (required_glibc, state.glibc))
+            hosts_by_reason.setdefault("%s needs glibc %s, and the host has %s." % (source_name, *versions), []).append(state.host)
+    for reason, hosts in hosts_by_reason.items():
+        yield from refused_binary(role, hosts, Refused(reason))
 
 
 def _program(role: str, binary: Mapping[str, Any], find_needle: FindNeedle, fetching: Fetching) -> tuple[Optional[pathlib.Path], list[str]]:
@@ -91,9 +91,9 @@ def _program(role: str, binary: Mapping[str, Any], find_needle: FindNeedle, fetc
     source = source_of(binary, lambda path: on_controller(path, find_needle), fetching)
     source.sha256()
     path = source.local()
-    what, other = no_program(path), other_daemon(path, role)
+    file_kind, other = no_program(path), other_daemon(path, role)
     if other:
-        what = "the program of %s" % other
-    if what:
-        raise Refused("%s is %s, not a program of %s." % (named(binary["src"]), what, role))
+        file_kind = "the program of %s" % other
+    if file_kind:
+        raise Refused("%s is %s, not a program of %s." % (named(binary["src"]), file_kind, role))
     return path, list(source.remarks())

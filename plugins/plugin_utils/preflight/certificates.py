@@ -14,7 +14,7 @@ WARN_BEFORE = timedelta(days=14)
 
 @functools.cache
 def problem(certificate: str, key: str) -> str:
-    """Return a sentence about the reason why haproxy can't use these PEM texts, or an empty text."""
+    """Return the reason why haproxy can't use these PEM texts, or an empty text."""
     from cryptography import x509
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
@@ -36,7 +36,7 @@ def problem(certificate: str, key: str) -> str:
 
 
 def near_end(certificate: str) -> str:
-    """Return the last day of a certificate if it is near or past, or else an empty text."""
+    """Return the certificate's expiry date if it is near or past, else an empty text."""
     from cryptography import x509
 
     try:

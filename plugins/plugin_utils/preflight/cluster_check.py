@@ -55,11 +55,11 @@ def judge(topology: Topology, observed: Observation, states: Mapping[str, HostSt
     findings = [finding for finding in all_findings if finding.rule != live_rules.downtime.id or not set(finding.hosts) <= set(ended)]
     if args["repair"]:
         # A downtime can't be ended before the interrupted repair.
-        cut_off = [live_rules.downtime.id] if any(finding.rule == live_rules.topology_type.id for finding in findings) else []
-        findings = [finding for finding in findings if finding.rule not in (*live_rules.PENDING, *cut_off)]
+        ignored_rules = [live_rules.downtime.id] if any(finding.rule == live_rules.topology_type.id for finding in findings) else []
+        findings = [finding for finding in findings if finding.rule not in (*live_rules.PENDING, *ignored_rules)]
     findings = live_rules.expected(findings, topology, observed, args["replaced"])
     moving = running_rules.moving(topology, states, args["moved"])
-    returned["moving"] = [one.to_dict() for one in moving]
+    returned["moving"] = [move.to_dict() for move in moving]
     findings = running_rules.without_moves(findings, moving)
     if args["restore"]:
         # Empty members are the reason for a restore, and run_rules.restore checks missing hosts.

@@ -199,7 +199,7 @@ def _test(host: str, target: str, address: str, port: int, held: Optional[bool])
 
 
 def _exchange(host: str, target: str, connection: socket.socket) -> str:
-    """Return what is wrong with a connection to a port that listen() holds."""
+    """Return the fault of a connection to a port that listen() holds."""
     connection.settimeout(ANSWER_TIMEOUT)
     stream = connection.makefile("rb")
     greeting = stream.readline(1024).decode(errors="replace").strip()

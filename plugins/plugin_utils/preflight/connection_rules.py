@@ -20,41 +20,41 @@ _REMEDIES = {
 }
 
 
-def _failures(tested: Tested) -> list[tuple[str, Mapping[str, Any]]]:
+def _failures(results: Tested) -> list[tuple[str, Mapping[str, Any]]]:
     """Return pairs of a source host and its failed connection."""
-    return [(source, failed) for source, result in tested.items() for failed in result["unreached"]]
+    return [(source, failed) for source, result in results.items() for failed in result["unreached"]]
 
 
-def _wrong_addresses(tested: Tested) -> dict[tuple[str, str, str], str]:
+def _wrong_addresses(results: Tested) -> dict[tuple[str, str, str], str]:
     """Return the wrong addresses: (host, variable, address) -> reason."""
     return {
         (failed["host"], failed["variable"], failed["address"]): failed["why"]
-        for source, failed in _failures(tested)
+        for source, failed in _failures(results)
         if failed["why"].startswith(connection_probe.OTHER_HOST) or (source == failed["host"] and failed["why"] == connection_probe.NOT_LOCAL)
     }
 
 
 @rule("connection.address")
-def wrong_address(tested: Tested) -> Faults:
+def wrong_address(results: Tested) -> Faults:
     """Find addresses that don't lead to their host. An address behind NAT is valid if all hosts reach the daemons there, including the host itself."""
     by_address: dict[tuple[str, str, str], list[str]] = {}
-    for (host, variable, address), reason in _wrong_addresses(tested).items():
+    for (host, variable, address), reason in _wrong_addresses(results).items():
         by_address.setdefault((host, address, reason), []).append(variable)
     for (host, address, reason), variables in by_address.items():
-        own = tested.get(host, {}).get("address")
+        own_address = results.get(host, {}).get("address")
         yield (
             (host,),
             "the address %s doesn't lead to this host: %s." % (address, reason),
-            "Set %s%s; the default is ansible_host." % (" and ".join(variables), " to %s" % own if own else " to an address of this host"),
+            "Set %s%s; the default is ansible_host." % (" and ".join(variables), " to %s" % own_address if own_address else " to an address of this host"),
         )
 
 
 @rule("connection.blocked")
-def blocked(tested: Tested) -> Faults:
-    wrong = _wrong_addresses(tested)
+def blocked(results: Tested) -> Faults:
+    wrong = _wrong_addresses(results)
     # (Host, reason) -> blocked ports and the hosts that can't reach them.
     targets: dict[tuple[str, str], tuple[set[int], set[str]]] = {}
-    for source, failed in _failures(tested):
+    for source, failed in _failures(results):
         if (failed["host"], failed["variable"], failed["address"]) not in wrong:
             closed, sources = targets.setdefault((failed["host"], failed["why"]), (set(), set()))
             closed.add(failed["port"])
@@ -67,8 +67,8 @@ def blocked(tested: Tested) -> Faults:
         sources = {source for host in hosts for source in targets[host, reason][1]}
         yield (
             hosts,
-            "no connection to TCP %s from %s: %s." % (_listed(ports), ", ".join(source for source in tested if source in sources), reason),
-            _REMEDIES.get(reason, _open_ports(ports)),
+            "no connection to TCP %s from %s: %s." % (_listed(ports), ", ".join(source for source in results if source in sources), reason),
+            _REMEDIES.get(reason, _firewall_remedy(ports)),
         )
 
 
@@ -76,17 +76,17 @@ def _listed(ports: Sequence[int]) -> str:
     return ", ".join(map(str, ports))
 
 
-def _open_ports(ports: Sequence[int]) -> str:
-    added = " ".join("--add-port=%d/tcp" % port for port in ports)
+def _firewall_remedy(ports: Sequence[int]) -> str:
+    options = " ".join("--add-port=%d/tcp" % port for port in ports)
     return "Open the ports in the firewall: `firewall-cmd --permanent %s && firewall-cmd --reload`, or `ufw allow proto tcp to any port %s`." % (
-        added,
+        options,
         ",".join(map(str, ports)),
     )
 
 
 @rule("connection.port")
-def taken_port(tested: Tested) -> Faults:
-    for host, result in tested.items():
+def taken_port(results: Tested) -> Faults:
+    for host, result in results.items():
         for port, process in result.get("taken", {}).items():
             yield (
                 (host,),
@@ -95,8 +95,8 @@ def taken_port(tested: Tested) -> Faults:
             )
 
 
-def problems(tested: Tested, down: Sequence[str] = ()) -> list[Finding]:
+def problems(results: Tested, down: Sequence[str] = ()) -> list[Finding]:
     """down: hosts whose daemons don't answer. The operator may exclude them with --limit, so they needn't be reachable."""
-    excluded = set(down) - set(tested)
-    tested = {host: {**result, "unreached": [failed for failed in result["unreached"] if failed["host"] not in excluded]} for host, result in tested.items()}
-    return [finding for judge in (wrong_address, blocked, taken_port) for finding in judge(tested)]
+    excluded = set(down) - set(results)
+    results = {host: {**result, "unreached": [failed for failed in result["unreached"] if failed["host"] not in excluded]} for host, result in results.items()}
+    return [finding for check in (wrong_address, blocked, taken_port) for finding in check(results)]

@@ -57,9 +57,9 @@ def listen_command(python: str, topology: Topology, host: str, callers: Sequence
     """Report which ports of this host's daemons another program uses, and hold the free ones for the callers."""
     expected: dict[int, list[str]] = {}
     for caller in callers:
-        for one in wanted(topology, caller):
-            if one.host == host:
-                expected.setdefault(one.port, []).append(caller)
+        for connection in wanted(topology, caller):
+            if connection.host == host:
+                expected.setdefault(connection.port, []).append(caller)
     return _command(python, host=host, ports=dict(_ports(topology, host)), callers=expected, seconds=LISTEN)
 
 
@@ -73,7 +73,10 @@ def _ports(topology: Topology, host: str) -> Iterator[tuple[int, str]]:
 
 def connect_command(python: str, topology: Topology, host: str, held: Mapping[str, Sequence[int]], listening: Sequence[str] = ()) -> str:
     """Connect from this host to all ports. held: the ports that listen_command holds, by host. listening: hosts on which every port must be open."""
-    targets = [(one.host, one.address, one.port, None if one.host in listening else one.port in held.get(one.host, ())) for one in wanted(topology, host)]
+    targets = [
+        (connection.host, connection.address, connection.port, None if connection.host in listening else connection.port in held.get(connection.host, ()))
+        for connection in wanted(topology, host)
+    ]
     return _command(python, host=host, targets=targets, peers=_peers(topology, host))
 
 
@@ -83,12 +86,12 @@ def addresses_command(python: str, topology: Topology, host: str) -> str:
 
 
 def _peers(topology: Topology, host: str) -> list[str]:
-    return sorted({one.address for one in wanted(topology, host) if one.host != host})
+    return sorted({connection.address for connection in wanted(topology, host) if connection.host != host})
 
 
 def unreached(topology: Topology, host: str, reasons: Sequence[str]) -> list[dict[str, Any]]:
     """Return the failed connections, from the result of connect_command."""
-    return [dict(vars(one), why=why) for one, why in zip(wanted(topology, host), reasons) if why]
+    return [dict(vars(connection), why=reason) for connection, reason in zip(wanted(topology, host), reasons) if reason]
 
 
 def _command(python: str, **options: Any) -> str:

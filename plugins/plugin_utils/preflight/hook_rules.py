@@ -18,8 +18,8 @@ HOOKS = "horaedb_cluster_hooks"
 
 
 @rule("value.hook")
-def unfit_hook(hosts: Sequence[str], name: str, path: str, what: str) -> Faults:
-    yield hosts, "%s.%s is %s, which is not %s." % (HOOKS, name, path, what), "Correct the path or the file."
+def unfit_hook(hosts: Sequence[str], name: str, path: str, expected: str) -> Faults:
+    yield hosts, "%s.%s is %s, which is not %s." % (HOOKS, name, path, expected), "Correct the path or the file."
 
 
 def problems(read: Variables, hosts: Sequence[str]) -> list[Finding]:
@@ -30,12 +30,12 @@ def problems(read: Variables, hosts: Sequence[str]) -> list[Finding]:
         for name, path in hooks.items() if isinstance(hooks, dict) else ():
             if isinstance(path, str):
                 files.setdefault((name, path), []).append(host)
-    unfit = {(name, path): _unlike_tasks(path, read.loader) for name, path in files}
-    return [finding for (name, path), what in unfit.items() if what for finding in unfit_hook(files[name, path], name, path, what)]
+    requirements = {(name, path): _unmet_requirement(path, read.loader) for name, path in files}
+    return [finding for (name, path), expected in requirements.items() if expected for finding in unfit_hook(files[name, path], name, path, expected)]
 
 
-def _unlike_tasks(path: str, loader: DataLoader) -> str:
-    """Return a description of a valid file if this isn't a file with tasks, else an empty text."""
+def _unmet_requirement(path: str, loader: DataLoader) -> str:
+    """Return the requirement that the file doesn't meet, or an empty text for a task file."""
     resolved = loader.path_dwim(path)
     if not os.path.isfile(resolved):
         return "a file on the controller"

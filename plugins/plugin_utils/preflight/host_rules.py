@@ -49,10 +49,10 @@ def not_root(state: HostState, _python: str) -> Faults:
 @rule("host.python")
 def old_python(state: HostState, python: str) -> Faults:
     if state.python < OLDEST_PYTHON:
-        seen = ".".join(str(part) for part in state.python) or "missing"
+        version = ".".join(str(part) for part in state.python) or "missing"
         yield (
             (state.host,),
-            "%s is %s; Ansible needs Python %d.%d or newer on the host." % (python, seen, *OLDEST_PYTHON),
+            "%s is %s; Ansible needs Python %d.%d or newer on the host." % (python, version, *OLDEST_PYTHON),
             "Install it (apt-get install python3, dnf install python3), or set ansible_python_interpreter.",
         )
 
@@ -79,4 +79,4 @@ def uninstallable_packages(state: HostState, _python: str) -> Faults:
 
 def problems(state: HostState, python: str) -> List[Finding]:
     """Return the findings of a reachable host. `python` is the interpreter that Ansible would use."""
-    return [finding for judge in (not_root, old_python, old_systemd, uninstallable_packages) for finding in judge(state, python)]
+    return [finding for check in (not_root, old_python, old_systemd, uninstallable_packages) for finding in check(state, python)]

@@ -93,8 +93,8 @@ def access_of(stdout: str) -> List[str]:
 def _place(line: str) -> Tuple[str, Tuple[str, bool, str]]:
     _word, name, number, rest = line.split(" ", 3)
     filled, _space, paths = rest.partition(" ")
-    real, _equals, path = paths.partition("=")
-    return path, (number if name == "UNKNOWN" else name, filled == "filled", real)
+    real_path, _equals, path = paths.partition("=")
+    return path, (number if name == "UNKNOWN" else name, filled == "filled", real_path)
 
 
 def _package(line: str) -> Tuple[str, str]:
@@ -147,11 +147,11 @@ def runs_of(stdout: str) -> Dict[str, Dict[str, str]]:
 
 def same_machine(states: Sequence[HostState]) -> List[Tuple[str, ...]]:
     """Return groups of inventory names that mean one machine. Cloned disks have the same machine ID, but never the same boot ID."""
-    seen: Dict[Tuple[str, str], List[str]] = {}
+    hosts_by_machine: Dict[Tuple[str, str], List[str]] = {}
     for state in states:
         if state.machine and state.boot:
-            seen.setdefault((state.machine, state.boot), []).append(state.host)
-    return [tuple(sorted(hosts)) for hosts in seen.values() if len(hosts) > 1]
+            hosts_by_machine.setdefault((state.machine, state.boot), []).append(state.host)
+    return [tuple(sorted(hosts)) for hosts in hosts_by_machine.values() if len(hosts) > 1]
 
 
 def new_hosts(topology: Topology, states: Mapping[str, HostState]) -> List[str]:
@@ -171,18 +171,18 @@ def with_former_places(topology: Topology, runs: Mapping[str, Mapping[str, Mappi
     `runs`: HostState.runs of the checked hosts.
     """
     # Unknown for hosts outside of this run.
-    known = [_contacted_members(runs[node.host]) if node.host in runs else None for node in topology.nodes]
+    contacted = [_contacted_members(runs[node.host]) if node.host in runs else None for node in topology.nodes]
     # A load balancer may use any port of a member.
-    known += [] if topology.meta_endpoint in ("proxy", "direct") else [None]
-    members = [_former_member(member, runs.get(member.host, {}).get("horaemeta", {}), known) for member in topology.members]
+    contacted += [] if topology.meta_endpoint in ("proxy", "direct") else [None]
+    members = [_former_member(member, runs.get(member.host, {}).get("horaemeta", {}), contacted) for member in topology.members]
     nodes = [_former_node(node, runs.get(node.host, {}).get("horaedb", {})) for node in topology.nodes]
     return replace(topology, members=tuple(members), nodes=tuple(nodes))
 
 
 def _contacted_members(runs: Mapping[str, Mapping[str, str]]) -> str:
     """Return the addresses of the members that the running HoraeDB uses, as written in its file or in its proxy's."""
-    own = runs.get("horaedb", {}).get("cluster_deployment.etcd_client.server_addrs", "")
-    return runs.get("horaedb-meta-proxy", {}).get("asks") or own if '"%s:' % PROXIED_ETCD in own else own
+    etcd_addrs = runs.get("horaedb", {}).get("cluster_deployment.etcd_client.server_addrs", "")
+    return runs.get("horaedb-meta-proxy", {}).get("asks") or etcd_addrs if '"%s:' % PROXIED_ETCD in etcd_addrs else etcd_addrs
 
 
 def _former_node(node: Node, runs: Mapping[str, str]) -> Node:
@@ -196,20 +196,20 @@ def _former_node(node: Node, runs: Mapping[str, str]) -> Node:
     )
 
 
-def _former_port(wanted: int, runs_with: Optional[str]) -> int:
-    return int(runs_with) if runs_with and int(runs_with) != wanted else 0
+def _former_port(configured_port: int, running_port: Optional[str]) -> int:
+    return int(running_port) if running_port and int(running_port) != configured_port else 0
 
 
-def _former_member(member: Member, runs: Mapping[str, str], known: Sequence[Optional[str]]) -> Member:
+def _former_member(member: Member, runs: Mapping[str, str], contacted: Sequence[Optional[str]]) -> Member:
     """Add the former client port to a member if it still uses that port, or still listens there because a data node uses it.
 
-    `known`: for each data node the result of _contacted_members(), or None if unknown.
+    `contacted`: for each data node the result of _contacted_members(), or None if unknown.
     """
     advertised = runs.get("advertise-client-urls", "").split(",")[0]
     port = _former_port(member.client_port, str(port_of(advertised) or ""))
     for url in [] if port else runs.get("client-urls", "").split(",")[1:]:
         # Compare only the port, because the address may have changed too.
-        if any(addresses is None or ':%s"' % port_of(url) in addresses for addresses in known):
+        if any(addresses is None or ':%s"' % port_of(url) in addresses for addresses in contacted):
             port, advertised = port_of(url) or 0, "http://%s:%s" % (member.address, port_of(url))
     return replace(
         member,

@@ -20,7 +20,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs i
 
 # Prefixes of the roles' options and the playbooks' inputs.
 PREFIXES = ("horaedb_", "horaemeta_", "horae_", "meta_proxy_", "shard_keeper_")
-# Similarity, from 0 to 1, from which a name counts as a misspelt variable of this collection. Options with two letters exchanged or one missing
+# Minimum similarity, from 0 to 1, for a name to count as a misspelt variable of this collection. Options with two letters swapped or one missing
 # have at least 0.93; `horaedb_spare` and `horaedb` have 0.74.
 ALIKE = 0.85
 # Names with our prefix are refused anyway. From this similarity on, the message suggests the correct name.
@@ -45,8 +45,8 @@ def problems(names: Mapping[str, Collection[str]], groups: Mapping[str, Sequence
 
 def file_problems(inventory: InventoryManager, groups: Mapping[str, Sequence[str]], hosts: Collection[str]) -> list[Finding]:
     """Check the files of the inventory. `hosts`: the hosts of the cluster. `groups`: all groups."""
-    ours = [name for name, members in groups.items() if not set(hosts).isdisjoint(members)]
-    return [*unread_file(inventory), *hidden_file(inventory, {"group_vars": ours, "host_vars": hosts})]
+    cluster_groups = [name for name, members in groups.items() if not set(hosts).isdisjoint(members)]
+    return [*unread_file(inventory), *hidden_file(inventory, {"group_vars": cluster_groups, "host_vars": hosts})]
 
 
 @rule("inventory.unread")
@@ -61,28 +61,28 @@ def hidden_file(inventory: InventoryManager, names: Mapping[str, Collection[str]
     for hidden, used in sources.hidden_variable_files(inventory, names):
         text = pathlib.Path(hidden).read_text(encoding="utf-8", errors="replace") if pathlib.Path(hidden).is_file() else ""
         if any(mark in text for mark in (*PREFIXES, "$ANSIBLE_VAULT")):
-            what = "Ansible ignores the variables in %s" % hidden
+            message = "Ansible ignores the variables in %s" % hidden
             if pathlib.Path(used).exists():
-                yield (), "%s, because %s exists." % (what, used), "Move them to %s." % used
+                yield (), "%s, because %s exists." % (message, used), "Move them to %s." % used
             else:
-                yield (), "%s, because of the file's name." % what, "Rename the file to %s." % used
+                yield (), "%s, because of the file's name." % message, "Rename the file to %s." % used
 
 
 @rule("inventory.variable")
 def unknown_variable(names: Mapping[str, Collection[str]]) -> Faults:
-    ours = known()
+    valid_names = known()
     hosts: dict[str, list[str]] = {}
     for host, variables in names.items():
         for name in variables:
-            if name.lower().startswith(FIRST) and name not in ours and name not in FORMER_NAMES.values():
+            if name.lower().startswith(FIRST) and name not in valid_names and name not in FORMER_NAMES.values():
                 hosts.setdefault(name, []).append(host)
     for name in sorted(hosts):
         reserved = next((prefix for prefix in PREFIXES if name.startswith(prefix)), None)
-        alike = difflib.get_close_matches(name.lower(), ours, 1, ALIKE_WITH_PREFIX if reserved else ALIKE)
-        if reserved is None and not alike:
+        matches = difflib.get_close_matches(name.lower(), valid_names, 1, ALIKE_WITH_PREFIX if reserved else ALIKE)
+        if reserved is None and not matches:
             continue
-        own = "Your own variables can't begin with %s." % reserved if reserved else "Otherwise rename it."
-        change = "Did you mean %s? %s" % (alike[0], own) if alike else own
+        advice = "Your own variables can't begin with %s." % reserved if reserved else "Otherwise rename it."
+        change = "Did you mean %s? %s" % (matches[0], advice) if matches else advice
         yield hosts[name], "the variable %s has no effect." % name, change
 
 
@@ -101,11 +101,11 @@ def unknown_group(groups: Mapping[str, Sequence[str]], cluster: Mapping[str, str
         outside = [host for host in members if host not in inside]
         if name in cluster.values() or not outside:
             continue
-        for ours, named in cluster.items():
-            longer = name.startswith(named) and not name[len(named)].isalpha()
-            if not longer and difflib.SequenceMatcher(None, name.lower(), named).ratio() >= ALIKE:
+        for default_name, group in cluster.items():
+            has_suffix = name.startswith(group) and not name[len(group)].isalpha()
+            if not has_suffix and difflib.SequenceMatcher(None, name.lower(), group).ratio() >= ALIKE:
                 yield (
                     outside,
                     "this collection doesn't use the group %s." % name,
-                    "Did you mean %s? Correct it, or set %s_group=%s." % (named, ours, name),
+                    "Did you mean %s? Correct it, or set %s_group=%s." % (group, default_name, name),
                 )

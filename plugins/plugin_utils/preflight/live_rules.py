@@ -32,10 +32,10 @@ def known_nodes(observed: Observation) -> Tuple[str, ...]:
     cluster = observed.cluster
     if cluster is None:
         return ()
-    named = {name for names in (cluster.view or {}).values() for name in names}
+    node_names = {name for names in (cluster.view or {}).values() for name in names}
     if cluster.record is not None:
-        named |= set(cluster.record.nodes)
-    return tuple(sorted(named))
+        node_names |= set(cluster.record.nodes)
+    return tuple(sorted(node_names))
 
 
 def _entry(observed: Observation) -> Optional[ClusterEntry]:
@@ -88,12 +88,12 @@ def never_succeeded(topology: Topology, observed: Observation, states: States) -
     return complete and without_data and bool(with_data) and not recorded and not any(state.member_used for state in with_data)
 
 
-def _changed(entry: ClusterEntry, wanted: object, real: object, variable: str) -> Faults:
-    if wanted != real:
+def _changed(entry: ClusterEntry, configured: object, actual: object, variable: str) -> Faults:
+    if configured != actual:
         yield (
             (),
-            "%s is %s, but the cluster %s was created with %s. HoraeMeta ignores such a change." % (variable, wanted, entry.name, real),
-            "Set %s back to %s. A cluster with another value is a new cluster." % (variable, real),
+            "%s is %s, but the cluster %s was created with %s. HoraeMeta ignores such a change." % (variable, configured, entry.name, actual),
+            "Set %s back to %s. A cluster with another value is a new cluster." % (variable, actual),
         )
 
 
@@ -109,16 +109,16 @@ def _static_nodes(observed: Observation) -> Tuple[str, ...]:
 
 @rule("live.nodes-added")
 def nodes_added(topology: Topology, observed: Observation, _states: States) -> Faults:
-    entry, known = _entry(observed), _static_nodes(observed)
+    entry, static_nodes = _entry(observed), _static_nodes(observed)
     # Without a record, a forgotten node of the cluster looks like a new node.
     complete = observed.cluster is not None and observed.cluster.record is not None
     hint = "" if complete else " No record of the assignment exists, so it may also be a node whose shards HoraeMeta has forgotten."
-    added = [node for node in topology.nodes if node.name not in known]
-    if entry and known and added and (complete or len(known) >= entry.min_node_count):
+    added = [node for node in topology.nodes if node.name not in static_nodes]
+    if entry and static_nodes and added and (complete or len(static_nodes) >= entry.min_node_count):
         yield (
             tuple(node.host for node in added),
             "%s isn't a node of this static cluster (%s), which can't grow. It would stay without shards permanently.%s"
-            % (", ".join(node.name for node in added), ", ".join(known), hint),
+            % (", ".join(node.name for node in added), ", ".join(static_nodes), hint),
             "Remove it from the group horaedb. If it is an existing node, restore its address and port.",
         )
 
@@ -156,28 +156,28 @@ def member_added(topology: Topology, observed: Observation, states: States) -> F
 
 @rule("live.member-removed")
 def member_removed(topology: Topology, observed: Observation, states: States) -> Faults:
-    known = {url for member in topology.members for url in (member.peer_url, running_rules.peer_url(states, member))}
-    for listed in _etcd_members(observed):
-        if not known & set(listed.peer_urls):
+    inventory_urls = {url for member in topology.members for url in (member.peer_url, running_rules.peer_url(states, member))}
+    for etcd_member in _etcd_members(observed):
+        if not inventory_urls & set(etcd_member.peer_urls):
             yield (
                 (),
                 "the running cluster has a member %s at %s that isn't in the inventory."
-                % (listed.name or "without a name", ", ".join(listed.peer_urls)),
+                % (etcd_member.name or "without a name", ", ".join(etcd_member.peer_urls)),
                 "Put it back into the group horaemeta, or run horaedb.cluster.remove_member -e horaemeta_remove=%s."
-                % (listed.name or "%x" % listed.id),
+                % (etcd_member.name or "%x" % etcd_member.id),
             )
 
 
-def _empty(topology: Topology, states: States) -> List[Member]:
+def _empty_members(topology: Topology, states: States) -> List[Member]:
     """Return the checked members whose directory has no data. A member that runs with another directory doesn't count (member_data)."""
-    looked = [member for member in topology.members if member.host in states and not states[member.host].member_holds]
-    return [member for member in looked if runs_with(states, member.host, "horaemeta").get("data-dir", member.data_dir) == member.data_dir]
+    without_data = [member for member in topology.members if member.host in states and not states[member.host].member_holds]
+    return [member for member in without_data if runs_with(states, member.host, "horaemeta").get("data-dir", member.data_dir) == member.data_dir]
 
 
 @rule("live.member-empty")
 def member_empty(topology: Topology, observed: Observation, states: States) -> Faults:
-    started = {url for listed in _etcd_members(observed) if listed.started for url in listed.peer_urls}
-    for member in _empty(topology, states):
+    started = {url for etcd_member in _etcd_members(observed) if etcd_member.started for url in etcd_member.peer_urls}
+    for member in _empty_members(topology, states):
         if started & {member.peer_url, running_rules.peer_url(states, member)}:
             yield (
                 (member.host,),
@@ -189,9 +189,9 @@ def member_empty(topology: Topology, observed: Observation, states: States) -> F
 @rule("live.member-identity")
 def member_identity(topology: Topology, observed: Observation, states: States) -> Faults:
     leaders: Dict[str, List[str]] = {}
-    for one in observed.members:
-        if one.voting and one.etcd_leader:
-            leaders.setdefault(one.etcd_leader, []).append(one.host)
+    for member_state in observed.members:
+        if member_state.voting and member_state.etcd_leader:
+            leaders.setdefault(member_state.etcd_leader, []).append(member_state.host)
     if not lives(observed) and len(leaders) > 1:
         yield (
             tuple(sorted(host for hosts in leaders.values() for host in hosts)),
@@ -199,15 +199,17 @@ def member_identity(topology: Topology, observed: Observation, states: States) -
             % (len(leaders), "; ".join(" and ".join(hosts) for hosts in leaders.values())),
             "Stop HoraeMeta on the hosts with the old metadata (systemctl disable --now horaemeta), and replace these members: horaedb.cluster.replace_member.",
         )
-    ids = {url: listed for listed in _etcd_members(observed) for url in listed.peer_urls}
+    ids = {url: etcd_member for etcd_member in _etcd_members(observed) for url in etcd_member.peer_urls}
     for member in topology.members:
-        listed = ids.get(member.peer_url)
+        etcd_member = ids.get(member.peer_url)
         stored_id = states[member.host].member_id if member.host in states else 0
-        if listed and stored_id and stored_id != listed.id:
-            other = next((one.name or "one without a name" for one in ids.values() if one.id == stored_id), "none that the running cluster has")
+        if etcd_member and stored_id and stored_id != etcd_member.id:
+            other = next(
+                (candidate.name or "one without a name" for candidate in ids.values() if candidate.id == stored_id), "none that the running cluster has"
+            )
             yield (
                 (member.host,),
-                "%s has the data of member %x (%s), but in the running cluster it is member %x." % (member.data_dir, stored_id, other, listed.id),
+                "%s has the data of member %x (%s), but in the running cluster it is member %x." % (member.data_dir, stored_id, other, etcd_member.id),
                 "Restore its own disk. If that is lost, replace the member: horaedb.cluster.replace_member -e horaemeta_replace=%s." % member.host,
             )
 
@@ -220,11 +222,13 @@ def away(topology: Topology, down: Sequence[str], run_hosts: Sequence[str]) -> L
 
 def expected(findings: Sequence[Finding], topology: Topology, observed: Observation, replaced: Sequence[str]) -> List[Finding]:
     """Omit the findings about members that will join or leave. `replaced`: inventory hosts, and names of members that aren't in the inventory."""
-    known = {member.peer_url for member in topology.members}
+    inventory_urls = {member.peer_url for member in topology.members}
     names = {*replaced, *(member.name for member in topology.members if member.host in replaced)}
-    leaving = all({listed.name, "%x" % listed.id} & names for listed in _etcd_members(observed) if not known & set(listed.peer_urls))
+    leaving = all(
+        {etcd_member.name, "%x" % etcd_member.id} & names for etcd_member in _etcd_members(observed) if not inventory_urls & set(etcd_member.peer_urls)
+    )
     joining = (member_added, member_empty, member_identity, running_rules.member_address, running_rules.member_data)
-    expected_rules = [one.id for one in (*joining, *([member_removed] if leaving else []))]
+    expected_rules = [check.id for check in (*joining, *([member_removed] if leaving else []))]
     return [finding for finding in findings if finding.rule not in expected_rules or not set(finding.hosts) <= set(replaced)]
 
 
@@ -233,23 +237,23 @@ def members_lost(topology: Topology, observed: Observation, states: States) -> F
     """Refuse empty members if data nodes have data. An empty HoraeMeta would assign shards and table IDs from zero again, over the old files."""
     if lives(observed):
         return
-    empty = _empty(topology, states)
-    holding = [n for n in topology.nodes if n.host in states and states[n.host].node_holds]
+    empty = _empty_members(topology, states)
+    nodes_with_data = [n for n in topology.nodes if n.host in states and states[n.host].node_holds]
     hosts = sorted({m.host for m in empty})
-    whole = [m.host for m in topology.members if m.host in states and states[m.host].member_holds]
-    if empty and holding and len(whole) > len(topology.members) // 2:
+    intact_hosts = [m.host for m in topology.members if m.host in states and states[m.host].member_holds]
+    if empty and nodes_with_data and len(intact_hosts) > len(topology.members) // 2:
         # A restore would replace the metadata of all members by an older version.
         yield (
             hosts,
-            "HoraeMeta's data directory is empty, and %s, which are enough for a quorum, have theirs." % ", ".join(whole),
+            "HoraeMeta's data directory is empty, and %s, which are enough for a quorum, have theirs." % ", ".join(intact_hosts),
             "Start without it: ansible-playbook -i INVENTORY horaedb.cluster.start --limit '%s'. Then replace it: ansible-playbook "
             "-i INVENTORY horaedb.cluster.replace_member -e horaemeta_replace=%s." % (",".join("!" + host for host in hosts), ",".join(hosts)),
         )
-    elif empty and holding:
+    elif empty and nodes_with_data:
         yield (
             hosts,
             "HoraeMeta's data directory is empty, while the data nodes %s hold data. An empty HoraeMeta would overwrite it."
-            % ", ".join(sorted(n.host for n in holding)),
+            % ", ".join(sorted(n.host for n in nodes_with_data)),
             "Restore HoraeMeta with horaedb.cluster.restore (docs/backup.md), which lists the snapshots, or reattach the disk. If you don't need "
             "the data, delete it on the data nodes first.",
         )
@@ -274,17 +278,17 @@ def hosts_left_out(topology: Topology, observed: Observation, states: States) ->
 @rule("live.downtime")
 def downtime(topology: Topology, observed: Observation, _states: States) -> Faults:
     """Refuse changes during a planned downtime, which would end it or stop a second node."""
-    noted = observed.cluster.downtimes if observed.cluster else {}
-    for host, one in sorted(noted.items()):
+    downtimes = observed.cluster.downtimes if observed.cluster else {}
+    for host, record in sorted(downtimes.items()):
         # In dynamic topology a data node may have been removed permanently, and its downtime could never be ended.
         if not topology.static and topology.node(host) is None:
             continue
         # --limit needs the current inventory name.
-        former = "" if topology.node(host) else "Call the host %s again in the inventory, and rename it after the downtime. " % host
+        rename_hint = "" if topology.node(host) else "Call the host %s again in the inventory, and rename it after the downtime. " % host
         yield (
             (host,),
-            "%s." % one,
-            "%sEnd it first: ansible-playbook -i INVENTORY horaedb.cluster.downtime -e horaedb_downtime=end --limit %s." % (former, host),
+            "%s." % record,
+            "%sEnd it first: ansible-playbook -i INVENTORY horaedb.cluster.downtime -e horaedb_downtime=end --limit %s." % (rename_hint, host),
         )
 
 
@@ -293,17 +297,17 @@ def may_end(topology: Topology, observed: Observation, downtimes: Sequence[str],
 
     It may only end an operator's own downtime if this data node is the only one in the run.
     """
-    noted = observed.cluster.downtimes if observed.cluster else {}
+    recorded = observed.cluster.downtimes if observed.cluster else {}
     nodes = [node.host for node in topology.nodes if node.host in run_hosts]
-    return [host for host in downtimes if host not in noted or not noted[host].by_hand or nodes == [host]]
+    return [host for host in downtimes if host not in recorded or not recorded[host].by_hand or nodes == [host]]
 
 
 def down(topology: Topology, observed: Observation) -> List[str]:
     """Return the hosts that an interrupted run may have left without a daemon. The next run handles them first."""
     members = [member.host for member in observed.members if not member.voting]
     nodes = [node.host for node in observed.nodes if not node.reachable]
-    noted = observed.cluster.downtimes if observed.cluster else {}
-    return [host for host in topology.hosts if host in {*members, *nodes, *noted}]
+    downtimes = observed.cluster.downtimes if observed.cluster else {}
+    return [host for host in topology.hosts if host in {*members, *nodes, *downtimes}]
 
 
 def overtaken(findings: Sequence[Finding], observed: Observation) -> List[Finding]:
@@ -318,6 +322,6 @@ def overtaken(findings: Sequence[Finding], observed: Observation) -> List[Findin
 # Differences between the inventory and the current or former cluster. They disappear if the cluster is recreated.
 FROM_BEFORE = (
     *PENDING,
-    *(one.id for one in (nodes_added, nodes_removed, member_added, member_removed, member_identity, member_empty)),
-    *(one.id for one in (running_rules.taken_port, running_rules.fixed_value, running_rules.keeper_state)),
+    *(check.id for check in (nodes_added, nodes_removed, member_added, member_removed, member_identity, member_empty)),
+    *(check.id for check in (running_rules.taken_port, running_rules.fixed_value, running_rules.keeper_state)),
 )

@@ -56,8 +56,8 @@ def problems(name: str, option: Option, value: Any) -> Iterator[Problem]:
         yield from _CHECKS[option["type"]](name, option, value)
 
 
-def _is_not(name: str, option: Option, value: Any, words: str) -> str:
-    return "%s is %s, which is not %s." % (name, _shown(option, value), words)
+def _is_not(name: str, option: Option, value: Any, expected: str) -> str:
+    return "%s is %s, which is not %s." % (name, _shown(option, value), expected)
 
 
 def _shown(option: Option, value: Any) -> str:
@@ -71,10 +71,10 @@ def _shown(option: Option, value: Any) -> str:
 
 
 def _whole_number(name: str, option: Option, value: Any) -> Iterator[Problem]:
-    least = 0 if _MAY_BE_ZERO.search(name) else 1
+    minimum = 0 if _MAY_BE_ZERO.search(name) else 1
     number = float(value) if isinstance(value, str) and re.fullmatch(r"\s*[0-9]+\s*", value) else value
-    if isinstance(number, bool) or not isinstance(number, (int, float)) or not least <= number <= _LARGEST or number != int(number):
-        yield name, _is_not(name, option, value, "a whole number between %d and %d" % (least, _LARGEST))
+    if isinstance(number, bool) or not isinstance(number, (int, float)) or not minimum <= number <= _LARGEST or number != int(number):
+        yield name, _is_not(name, option, value, "a whole number between %d and %d" % (minimum, _LARGEST))
 
 
 def _number(name: str, option: Option, value: Any) -> Iterator[Problem]:
@@ -101,7 +101,7 @@ def _text(name: str, option: Option, value: Any) -> Iterator[Problem]:
 
 def _line(name: str, option: Option, value: str) -> Iterator[Problem]:
     comment = re.search(r"\s[#;].*", value)
-    syntax = next(((pattern, words) for ending, pattern, words in _SYNTAX if name.endswith(ending)), None)
+    syntax = next(((pattern, description) for ending, pattern, description in _SYNTAX if name.endswith(ending)), None)
     if value.endswith(("\n", "\r")):
         yield from _line_end(name, value)
     elif re.search(r"[\x00-\x1f\x7f]", value):
@@ -136,8 +136,8 @@ def _list(name: str, option: Option, value: Any) -> Iterator[Problem]:
     if not isinstance(value, list):
         yield name, _is_not(name, option, value, "a list")
         return
-    for place, item in enumerate(value):
-        yield from _text(below(name, [place]), option, item)
+    for index, item in enumerate(value):
+        yield from _text(below(name, [index]), option, item)
 
 
 def _text_or_list(name: str, option: Option, value: Any) -> Iterator[Problem]:

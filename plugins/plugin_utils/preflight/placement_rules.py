@@ -46,40 +46,40 @@ def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return None
 
 
-def _loopback(address: str) -> bool:
+def _is_loopback(address: str) -> bool:
     ip = _ip(address)
     return address == "localhost" or (ip is not None and ip.is_loopback)
 
 
-def _wildcard(address: str) -> bool:
+def _is_wildcard(address: str) -> bool:
     ip = _ip(address)
     return ip is not None and ip.is_unspecified
 
 
-def _ipv6(address: str) -> bool:
+def _is_ipv6(address: str) -> bool:
     ip = _ip(address)
     return ip is not None and ip.version == 6
 
 
-def hosts_of(things: Sequence[Member | Node]) -> Tuple[str, ...]:
-    return tuple(sorted({thing.host for thing in things}))
+def hosts_of(daemons: Sequence[Member | Node]) -> Tuple[str, ...]:
+    return tuple(sorted({daemon.host for daemon in daemons}))
 
 
-def _one_machine(topology: Topology) -> bool:
+def _is_single_machine(topology: Topology) -> bool:
     return len(set(hosts_of(topology.members) + hosts_of(topology.nodes))) == 1
 
 
 def _address_fault(topology: Topology, address: str) -> str:
     """Return why other hosts can't reach a data node at this address, or an empty text."""
-    if _ipv6(address):
+    if _is_ipv6(address):
         return "is an IPv6 address, which can't be part of a node's name"
     if ":" in address or "/" in address:
         return "has a port or a scheme"
     if is_malformed_ipv4(address):
         return "is not an IPv4 address"
-    if _wildcard(address):
+    if _is_wildcard(address):
         return "is the wildcard address"
-    if _loopback(address) and not _one_machine(topology):
+    if _is_loopback(address) and not _is_single_machine(topology):
         return "is a loopback address"
     return ""
 
@@ -90,11 +90,11 @@ def server_address(topology: Topology) -> Faults:
     nodes: DefaultDict[str, List[Node]] = defaultdict(list)
     for node in topology.nodes:
         nodes[_address_fault(topology, node.server_addr)].append(node)
-    for fault, wrong in nodes.items():
+    for fault, faulty_nodes in nodes.items():
         if fault:
             yield (
-                hosts_of(wrong),
-                "HORAEDB_SERVER_ADDR %s: %s." % (fault, by_value([(node.host, repr(node.server_addr)) for node in wrong])),
+                hosts_of(faulty_nodes),
+                "HORAEDB_SERVER_ADDR %s: %s." % (fault, by_value([(node.host, repr(node.server_addr)) for node in faulty_nodes])),
                 "Set horaedb_server_addr to the address or name, without a port, by which other hosts reach the data node.",
             )
 
@@ -103,15 +103,15 @@ def server_address(topology: Topology) -> Faults:
 def bind_address(topology: Topology) -> Faults:
     for node in topology.nodes:
         ip = _ip(node.bind_addr)
-        bad = None
+        fault = None
         if ip is None or ip.version != 4:
-            bad = "is not an IPv4 literal; HoraeDB accepts neither host names nor IPv6"
-        elif ip.is_loopback and not _one_machine(topology):
-            bad = "is a loopback address, on which no other host can reach this node"
-        if bad:
+            fault = "is not an IPv4 literal; HoraeDB accepts neither host names nor IPv6"
+        elif ip.is_loopback and not _is_single_machine(topology):
+            fault = "is a loopback address, on which no other host can reach this node"
+        if fault:
             yield (
                 (node.host,),
-                "bind_addr %r %s." % (node.bind_addr, bad),
+                "bind_addr %r %s." % (node.bind_addr, fault),
                 "Set horaedb_bind_addr to 0.0.0.0 or to an IPv4 address of the host.",
             )
 
@@ -144,18 +144,18 @@ def member_name(topology: Topology) -> Faults:
 @rule("members.advertise")
 def advertised_address(topology: Topology) -> Faults:
     for member in topology.members:
-        for url, what in ((member.client_url, "client"), (member.peer_url, "peer")):
+        for url, kind in ((member.client_url, "client"), (member.peer_url, "peer")):
             try:
                 host = urlsplit(url).hostname or ""
             except ValueError:
                 host = ""
-            lonely = _loopback(host) and not _one_machine(topology)
-            if not host or _wildcard(host) or _ipv6(host) or lonely:
+            is_local_only = _is_loopback(host) and not _is_single_machine(topology)
+            if not host or _is_wildcard(host) or _is_ipv6(host) or is_local_only:
                 yield (
                     (member.host,),
                     "the advertised %s address %r can't be reached by the other hosts. HoraeMeta can't forward requests to a wildcard, loopback or "
                     "IPv6 address."
-                    % (what, url),
+                    % (kind, url),
                     "Set horaemeta_address to an IPv4 address or a name of %s that all hosts can reach." % member.host,
                 )
 
@@ -182,21 +182,21 @@ def even_members(topology: Topology) -> Faults:
 
 
 @rule("machine.twice")
-def machine_twice(topology: Topology, _seen: Any = None, states: Mapping[str, HostState] = MappingProxyType({})) -> Faults:
+def machine_twice(topology: Topology, _observed: Any = None, states: Mapping[str, HostState] = MappingProxyType({})) -> Faults:
     """Find two names of one machine in a group. The inventory shows equal addresses; different addresses of one machine need `states`."""
-    for things, variable in ((topology.members, "horaemeta_address"), (topology.nodes, "horaedb_address")):
+    for daemons, variable in ((topology.members, "horaemeta_address"), (topology.nodes, "horaedb_address")):
         by_address: DefaultDict[str, List[Member | Node]] = defaultdict(list)
-        for thing in things:
-            by_address[thing.address].append(thing)
-        for address, same in by_address.items():
-            if len(same) > 1:
+        for daemon in daemons:
+            by_address[daemon.address].append(daemon)
+        for address, duplicates in by_address.items():
+            if len(duplicates) > 1:
                 yield (
-                    hosts_of(same),
+                    hosts_of(duplicates),
                     "these inventory names all refer to the machine at %s." % address,
                     "Keep one of them, or correct ansible_host or %s." % variable,
                 )
-        for hosts in same_machine([states[thing.host] for thing in things if thing.host in states]):
-            if len({thing.address for thing in things if thing.host in hosts}) > 1:
+        for hosts in same_machine([states[daemon.host] for daemon in daemons if daemon.host in states]):
+            if len({daemon.address for daemon in daemons if daemon.host in hosts}) > 1:
                 yield (
                     hosts,
                     "these inventory names are one machine (same machine id and boot id).",
@@ -238,7 +238,7 @@ def one_port_twice(topology: Topology) -> Faults:
             )
 
 
-def _inside(path: str, folder: str) -> bool:
+def _is_inside(path: str, folder: str) -> bool:
     return path == folder or path.startswith(folder.rstrip("/") + "/")
 
 
@@ -267,10 +267,10 @@ class _Claim:
 
     @cached_property
     def shared(self) -> bool:
-        if any(_inside(folder, self.path) for folder in SHARED):
+        if any(_is_inside(folder, self.path) for folder in SHARED):
             return True
         foreign = {"install": (), "config": SYSTEM}.get(self.kind, (*SYSTEM, "/etc"))
-        return any(_inside(self.path, folder) for folder in foreign) and not _inside(self.path, "/usr/local")
+        return any(_is_inside(self.path, folder) for folder in foreign) and not _is_inside(self.path, "/usr/local")
 
     @property
     def usual(self) -> str:
@@ -286,17 +286,17 @@ def _claims(topology: Topology) -> Dict[str, List[_Claim]]:
     for node in topology.nodes:
         for variable, path in _data_directories(node).items():
             claims[machine[node.host]].append(_Claim(node.host, "horaedb", "data", variable, path))
-    things: List[Member | Node] = [*topology.members, *topology.nodes]
-    for thing in things:
-        for variable, path in thing.directories.items():
+    processes: List[Member | Node] = [*topology.members, *topology.nodes]
+    for process in processes:
+        for variable, path in process.directories.items():
             daemon, kind, _dir = variable.rsplit("_", 2)
-            claims[machine[thing.host]].append(_Claim(thing.host, daemon, kind, variable, path))
+            claims[machine[process.host]].append(_Claim(process.host, daemon, kind, variable, path))
     return claims
 
 
 def _every_claim(topology: Topology) -> Iterator[_Claim]:
-    for here in _claims(topology).values():
-        yield from here
+    for claims in _claims(topology).values():
+        yield from claims
 
 
 @rule("paths.relative")
@@ -321,7 +321,7 @@ def shared_path(topology: Topology) -> Faults:
 @rule("paths.temporary")
 def temporary_path(topology: Topology) -> Faults:
     for claim in _every_claim(topology):
-        if any(_inside(claim.path, folder) for folder in TEMPORARY):
+        if any(_is_inside(claim.path, folder) for folder in TEMPORARY):
             yield (
                 (claim.host,),
                 "the %s directory %s would be emptied by a reboot or a clean-up." % (claim.kind, claim.path),
@@ -332,10 +332,10 @@ def temporary_path(topology: Topology) -> Faults:
 
 def data_and_logs(topology: Topology) -> List[str]:
     """Return the directories that the users of the two daemons will own."""
-    return sorted({claim.path for claim in _every_claim(topology) if _given(claim)})
+    return sorted({claim.path for claim in _every_claim(topology) if _is_daemon_owned(claim)})
 
 
-def _given(claim: _Claim) -> bool:
+def _is_daemon_owned(claim: _Claim) -> bool:
     return claim.daemon in ("horaemeta", "horaedb") and claim.kind in ("data", "log")
 
 
@@ -348,14 +348,14 @@ def foreign_places(topology: Topology, states: Mapping[str, HostState]) -> Fault
     for claim in _every_claim(topology):
         if claim.kind == "log":
             logs[claim.host, claim.path].append(users.get((claim.host, claim.daemon)) or BESIDE[claim.daemon])
-    for claim in filter(_given, _every_claim(topology)):
+    for claim in filter(_is_daemon_owned, _every_claim(topology)):
         state, user = states.get(claim.host), users[claim.host, claim.daemon]
         if state is None or claim.path not in state.places:
             continue
-        owner, filled, real = state.places[claim.path]
-        if real != claim.path and replace(claim, path=real).shared:
-            what = "the %s directory %s is a link to %s, which contains files of other programs." % (claim.kind, claim.path, real)
-            yield (claim.host,), what, "Point the link to a directory that only the daemon uses, or set %s to such a directory." % claim.variable
+        owner, filled, real_path = state.places[claim.path]
+        if real_path != claim.path and replace(claim, path=real_path).shared:
+            message = "the %s directory %s is a link to %s, which contains files of other programs." % (claim.kind, claim.path, real_path)
+            yield (claim.host,), message, "Point the link to a directory that only the daemon uses, or set %s to such a directory." % claim.variable
         elif filled and owner not in (user, *logs[claim.host, claim.path], state.runs.get(claim.daemon, {}).get("user")):
             yield (
                 (claim.host,),
@@ -369,7 +369,7 @@ def foreign_places(topology: Topology, states: Mapping[str, HostState]) -> Fault
 def path_in_a_home(topology: Topology) -> Faults:
     """Refuse home directories, which ProtectHome hides. Logs are allowed, because systemd opens them first, and so are links to configurations."""
     for claim in _every_claim(topology):
-        if claim.kind in ("data", "state", "install") and claim.path not in HOMES and any(_inside(claim.path, folder) for folder in HOMES):
+        if claim.kind in ("data", "state", "install") and claim.path not in HOMES and any(_is_inside(claim.path, folder) for folder in HOMES):
             yield (
                 (claim.host,),
                 "the %s directory %s is in a home directory, which the daemon's sandbox (ProtectHome) hides from it." % (claim.kind, claim.path),
@@ -377,29 +377,29 @@ def path_in_a_home(topology: Topology) -> Faults:
             )
 
 
-def _apart(one: _Claim, other: _Claim) -> bool:
+def _must_be_separate(first: _Claim, second: _Claim) -> bool:
     """Return whether the two directories must be separate: neither equal nor inside each other."""
-    if (one.host, one.daemon) == (other.host, other.daemon):
+    if (first.host, first.daemon) == (second.host, second.daemon):
         # The programs belong to root. The owner of a parent directory could replace them.
-        return "install" in (one.kind, other.kind)
-    if one.daemon == other.daemon:
+        return "install" in (first.kind, second.kind)
+    if first.daemon == second.daemon:
         # Another rule reports two names of one machine. Only their data would be lost.
-        return one.kind == other.kind == "data"
-    if one.kind == other.kind == "config":
+        return first.kind == second.kind == "data"
+    if first.kind == second.kind == "config":
         # Links in root's directories, each with its daemon's name.
         return False
     # Each log file has its daemon's name.
-    return not (one.kind == other.kind == "log" and one.path == other.path)
+    return not (first.kind == second.kind == "log" and first.path == second.path)
 
 
 @rule("paths.collide")
 def one_path_twice(topology: Topology) -> Faults:
-    for here in _claims(topology).values():
+    for claims in _claims(topology).values():
         # Nearly every directory is inside a shared one, which another rule reports.
-        for one, other in combinations([claim for claim in here if not claim.shared], 2):
-            if _apart(one, other) and (_inside(one.path, other.path) or _inside(other.path, one.path)):
+        for first, second in combinations([claim for claim in claims if not claim.shared], 2):
+            if _must_be_separate(first, second) and (_is_inside(first.path, second.path) or _is_inside(second.path, first.path)):
                 yield (
-                    tuple(sorted({one.host, other.host})),
-                    "%s (%s) and %s (%s) are the same directory or nested on one machine." % (one.path, one.variable, other.path, other.variable),
+                    tuple(sorted({first.host, second.host})),
+                    "%s (%s) and %s (%s) are the same directory or nested on one machine." % (first.path, first.variable, second.path, second.variable),
                     "Give each a directory of its own.",
                 )

@@ -23,8 +23,8 @@ def strategy(name: str) -> Faults:
     """Refuse strategies that let hosts run ahead of each other. Every host would run the tasks that are meant for one host, including the lock."""
     last = name.rsplit(".", 1)[-1]
     if last not in IN_STEP and not last.endswith("_linear"):
-        what = "the strategy is %s, which doesn't keep the hosts in step." % name
-        yield (), what, "Remove it from ansible.cfg, or set ANSIBLE_STRATEGY=linear. A play of your own needs strategy: linear."
+        message = "the strategy is %s, which doesn't keep the hosts in step." % name
+        yield (), message, "Remove it from ansible.cfg, or set ANSIBLE_STRATEGY=linear. A play of your own needs strategy: linear."
 
 
 @rule("run.forks")
@@ -33,16 +33,16 @@ def forks(topology: Topology, observed: Observation, number: int) -> Faults:
     voting = sum(member.voting for member in observed.members)
     missing = len(topology.members) // 2 + 1 - voting
     if missing > number and topology.members:
-        what = "forks is %d, and %d members have to be started at once: they wait for each other." % (number, missing)
-        yield (), what, "Use --forks %d, or more." % len(topology.members)
+        message = "forks is %d, and %d members have to be started at once: they wait for each other." % (number, missing)
+        yield (), message, "Use --forks %d, or more." % len(topology.members)
 
 
 @rule("run.limit")
 def limit(topology: Topology, states: Mapping[str, HostState], replaced: Sequence[str] = ()) -> Faults:
     """Refuse new ports or addresses if other hosts aren't part of the run. Their daemons would use the old address and treat the moved daemon as dead."""
     # Only a new client port matters. A member that also listens on its former one can be reached at both.
-    ports = {one.host: one.former_http_port or (one.former_client_port and one.former_client_url) for one in topology.members}
-    moved = [one.host for one in topology.members if ports[one.host] or peer_url(states, one) != one.peer_url]
+    ports = {member.host: member.former_http_port or (member.former_client_port and member.former_client_url) for member in topology.members}
+    moved = [member.host for member in topology.members if ports[member.host] or peer_url(states, member) != member.peer_url]
     moved += [node.host for node in topology.nodes if node.former_http_port or node.former_name]
     # No host connects to a member that is about to rejoin.
     moved = [host for host in moved if host not in replaced]
@@ -60,8 +60,8 @@ def restored(states: Mapping[str, HostState]) -> Faults:
     """Report an interrupted restore. The members run, but HoraeMeta reuses table IDs under which data nodes have rows of lost tables."""
     hosts = tuple(host for host, state in states.items() if state.restored)
     if hosts:
-        what = "a restore of HoraeMeta's metadata was interrupted. New tables may get the rows of lost tables, and dropped tables may block shards."
-        yield hosts, what, "Once all members run: ansible-playbook horaedb.cluster.repair."
+        message = "a restore of HoraeMeta's metadata was interrupted. New tables may get the rows of lost tables, and dropped tables may block shards."
+        yield hosts, message, "Once all members run: ansible-playbook horaedb.cluster.repair."
 
 
 @rule("run.restore")

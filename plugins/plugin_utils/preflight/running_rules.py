@@ -48,18 +48,18 @@ def _ports_in_use(topology: Topology, states: States, host: str) -> Dict[str, in
 
 
 @rule("live.ports")
-def taken_port(topology: Topology, _seen: Observation, states: States) -> Faults:
+def taken_port(topology: Topology, _observed: Observation, states: States) -> Faults:
     """Find new ports that another running daemon still uses. The first daemon to restart couldn't bind its port, or would be mistaken for that daemon."""
     for host in topology.hosts:
         member, node = topology.member(host), topology.node(host)
-        wanted = {**(member.ports if member else {}), **(node.ports if node else {}), "shard_keeper_port": member.keeper_port if member else 0}
-        for used, taken in _ports_in_use(topology, states, host).items():
-            for variable, port in wanted.items():
-                if port == taken != 0 and variable != used:
+        configured_ports = {**(member.ports if member else {}), **(node.ports if node else {}), "shard_keeper_port": member.keeper_port if member else 0}
+        for used_variable, used_port in _ports_in_use(topology, states, host).items():
+            for variable, port in configured_ports.items():
+                if port == used_port != 0 and variable != used_variable:
                     yield (
                         (host,),
-                        "%s is %d, which a running daemon of this host still has as %s." % (variable, port, used),
-                        "Change %s first, and %s with the next run." % (used, variable),
+                        "%s is %d, which a running daemon of this host still has as %s." % (variable, port, used_variable),
+                        "Change %s first, and %s with the next run." % (used_variable, variable),
                     )
     closing = "" if topology.meta_endpoint in ("proxy", "direct") else ", with -e horaedb_cluster_close_former_ports=true once your balancer has that port"
     for member in topology.members:
@@ -75,45 +75,45 @@ def taken_port(topology: Topology, _seen: Observation, states: States) -> Faults
 
 
 @rule("live.fixed")
-def fixed_value(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def fixed_value(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Find changes of the prefixes of HoraeMeta's and the data nodes' keys. The daemons would find no keys and start from nothing."""
     daemons: Sequence[Tuple[str, Sequence[Union[Member, Node]]]] = (("horaemeta", topology.members), ("horaedb", topology.nodes))
-    for daemon, things in daemons:
+    for daemon, processes in daemons:
         for row in values_of_keys(daemon):
             # The other fixed values are compared with the running cluster instead.
             if row.change is not Change.NEVER or row.field not in ("cluster_name", "root_path"):
                 continue
-            values = [(thing.host, runs_with(states, thing.host, daemon).get(row.key, ""), getattr(thing, row.field)) for thing in things]
-            changed = [(host, real, wanted) for host, real, wanted in values if real not in ("", wanted)]
+            values = [(process.host, runs_with(states, process.host, daemon).get(row.key, ""), getattr(process, row.field)) for process in processes]
+            changed = [(host, actual, configured) for host, actual, configured in values if actual not in ("", configured)]
             if changed:
-                _host, real, wanted = changed[0]
+                _host, actual, configured = changed[0]
                 yield (
-                    [host for host, _real, _value in changed],
-                    "%s is %s, but the cluster was created with %s, and all of its keys are stored there." % (row.name, wanted, real),
-                    "Set %s back to %s. A cluster with another value is a new cluster." % (row.name, real),
+                    [host for host, _actual, _value in changed],
+                    "%s is %s, but the cluster was created with %s, and all of its keys are stored there." % (row.name, configured, actual),
+                    "Set %s back to %s. A cluster with another value is a new cluster." % (row.name, actual),
                 )
 
 
 @rule("live.member-address")
-def member_address(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def member_address(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Find changed peer addresses. The other members would still use the old address and count the member as lost."""
     for member in topology.members:
-        real = peer_url(states, member)
-        if real != member.peer_url:
+        current_url = peer_url(states, member)
+        if current_url != member.peer_url:
             yield (
                 (member.host,),
-                "the member list has the address %s, but the inventory has %s." % (real, member.peer_url),
+                "the member list has the address %s, but the inventory has %s." % (current_url, member.peer_url),
                 "Set horaemeta_address, ansible_host and horaemeta_peer_port back%s" % OR_MOVE,
             )
 
 
 def peer_url(states: States, member: Member) -> str:
-    """Return the URL at which the other members reach this one."""
+    """Return the URL at which the other members reach this member."""
     return runs_with(states, member.host, "horaemeta").get("advertise-peer-urls", "").split(",")[0] or member.peer_url
 
 
 @rule("live.node-name")
-def node_name(topology: Topology, _seen: Optional[Observation], _states: States) -> Faults:
+def node_name(topology: Topology, _observed: Optional[Observation], _states: States) -> Faults:
     """Find changed node names. HoraeMeta would treat the data node as a new one without shards, and no node would serve the old one's shards."""
     for node in topology.nodes:
         if node.former_name:
@@ -125,60 +125,60 @@ def node_name(topology: Topology, _seen: Optional[Observation], _states: States)
 
 
 @rule("live.user")
-def user(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def user(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     users = [("horaemeta", member.host, member.user) for member in topology.members]
     users += [("horaedb", node.host, node.user) for node in topology.nodes]
-    for daemon, host, wanted in users:
-        real = runs_with(states, host, daemon).get("user", wanted)
-        if real != wanted:
+    for daemon, host, configured in users:
+        actual = runs_with(states, host, daemon).get("user", configured)
+        if actual != configured:
             yield (
                 (host,),
-                "%s_user is %s, and the daemon's files belong to %s." % (daemon, wanted, real),
-                "Set %s_user back to %s%s" % (daemon, real, OR_MOVE),
+                "%s_user is %s, and the daemon's files belong to %s." % (daemon, configured, actual),
+                "Set %s_user back to %s%s" % (daemon, actual, OR_MOVE),
             )
 
 
 @rule("live.member-data")
-def member_data(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def member_data(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Find changed data directories. etcd refuses to start a known member without its data."""
     for member in topology.members:
-        real = runs_with(states, member.host, "horaemeta").get("data-dir", member.data_dir)
-        if real != member.data_dir:
+        current_dir = runs_with(states, member.host, "horaemeta").get("data-dir", member.data_dir)
+        if current_dir != member.data_dir:
             yield (
                 (member.host,),
-                "HoraeMeta's data are in %s; with %s it would start without them." % (real, member.data_dir),
+                "HoraeMeta's data are in %s; with %s it would start without them." % (current_dir, member.data_dir),
                 "Set horaemeta_data_dir back%s" % OR_MOVE,
             )
 
 
 @rule("paths.owner")
-def foreign_directory(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def foreign_directory(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Find directories that belong to another program. The daemon's user would become the owner of its files, or couldn't read its own."""
     yield from placement_rules.foreign_places(topology, states)
 
 
 @rule("live.left-behind", WARNING)
-def left_behind(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def left_behind(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Report old configurations and logs. Both contain secrets: HoraeDB logs its whole configuration at each start."""
-    left: Dict[Tuple[Tuple[str, str], ...], List[str]] = {}
+    leftovers: Dict[Tuple[Tuple[str, str], ...], List[str]] = {}
     daemons: Sequence[Tuple[str, Sequence[Union[Member, Node]]]] = (
         *(("horaemeta", topology.members), ("horaedb", topology.nodes)),
         *((KEEPER, topology.members), (PROXY, topology.nodes)),
     )
-    for daemon, things in daemons:
-        for thing in things:
-            runs, wanted = runs_with(states, thing.host, daemon), thing.directories
+    for daemon, processes in daemons:
+        for process in processes:
+            runs, directories = runs_with(states, process.host, daemon), process.directories
             # Only the daemon's own files. The directory may also contain data or another daemon's files.
             former = [(runs.get("install_dir", ""), "generations"), (runs.get("log_dir", ""), daemon + ".log*")]
             former += [(runs.get("state_dir", ""), "*")]
-            places = tuple((path, own) for path, own in former if path and wanted and path not in wanted.values())
+            places = tuple((path, pattern) for path, pattern in former if path and directories and path not in directories.values())
             if places:
-                left.setdefault(places, []).append(thing.host)
-    for places, hosts in left.items():
+                leftovers.setdefault(places, []).append(process.host)
+    for places, hosts in leftovers.items():
         yield (
             hosts,
-            "the old files in %s are no longer used and may contain secrets." % " and ".join(path for path, _own in places),
-            "After horaedb.cluster.site has succeeded: rm -r %s" % " ".join("%s/%s" % (shlex.quote(path), own) for path, own in places),
+            "the old files in %s are no longer used and may contain secrets." % " and ".join(path for path, _pattern in places),
+            "After horaedb.cluster.site has succeeded: rm -r %s" % " ".join("%s/%s" % (shlex.quote(path), pattern) for path, pattern in places),
         )
     proxied = topology.meta_endpoint == "proxy" and len(topology.members) > 1
     unused = [node.host for node in topology.nodes if not proxied and runs_with(states, node.host, PROXY)]
@@ -188,25 +188,25 @@ def left_behind(topology: Topology, _seen: Optional[Observation], states: States
             "the proxy keeps running, but HoraeDB stops using it with its next restart.",
             "After horaedb.cluster.site has succeeded: systemctl disable --now %s" % PROXY,
         )
-    both = [member for member in topology.members if member.former_client_port]
-    if both and topology.meta_endpoint not in ("proxy", "direct"):
+    with_former_port = [member for member in topology.members if member.former_client_port]
+    if with_former_port and topology.meta_endpoint not in ("proxy", "direct"):
         yield (
-            [member.host for member in both],
-            "they also keep listening on port %d, because %s may still use it." % (both[0].former_client_port, topology.meta_endpoint),
+            [member.host for member in with_former_port],
+            "they also keep listening on port %d, because %s may still use it." % (with_former_port[0].former_client_port, topology.meta_endpoint),
             "After a successful run: point the balancer at port %d, then run horaedb.cluster.site -e horaedb_cluster_close_former_ports=true."
-            % both[0].client_port,
+            % with_former_port[0].client_port,
         )
 
 
 @rule("live.keeper-state")
-def keeper_state(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def keeper_state(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Refuse a new state directory together with new ports. The keeper records the daemons' old ports there, and is restarted first."""
-    things: Sequence[Union[Member, Node]] = (*topology.members, *topology.nodes)
-    if not any(thing.former_http_port for thing in things) and not any(member.former_client_port for member in topology.members):
+    daemons: Sequence[Union[Member, Node]] = (*topology.members, *topology.nodes)
+    if not any(daemon.former_http_port for daemon in daemons) and not any(member.former_client_port for member in topology.members):
         return
     former = {member.host: runs_with(states, member.host, KEEPER).get("state_dir", "") for member in topology.members}
-    wanted = {member.host: member.directories.get("shard_keeper_state_dir", "") for member in topology.members}
-    moved = [host for host, path in former.items() if path not in ("", wanted[host])]
+    configured = {member.host: member.directories.get("shard_keeper_state_dir", "") for member in topology.members}
+    moved = [host for host, path in former.items() if path not in ("", configured[host])]
     if moved:
         yield (
             moved,
@@ -217,21 +217,21 @@ def keeper_state(topology: Topology, _seen: Optional[Observation], states: State
 
 
 @rule("live.data-place")
-def data_place(topology: Topology, _seen: Optional[Observation], states: States) -> Faults:
+def data_place(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Find changed data directories. HoraeDB would start on an empty directory without its tables and without an error."""
     changed: Dict[Tuple[str, str, bool], List[str]] = {}
     for node in topology.nodes:
         runs = runs_with(states, node.host, "horaedb")
-        real, wanted = _place(*_stores(runs)), _place(*_wanted(node))
-        if runs and real != wanted:
-            alike = [kind for kind, _directory in _stores(runs)] == [kind for kind, _directory in _wanted(node)]
-            changed.setdefault((real, wanted, alike), []).append(node.host)
-    for (real, wanted, alike), hosts in changed.items():
+        actual, configured = _describe_storage(*_stores(runs)), _describe_storage(*_wanted(node))
+        if runs and actual != configured:
+            same_types = [kind for kind, _directory in _stores(runs)] == [kind for kind, _directory in _wanted(node)]
+            changed.setdefault((actual, configured, same_types), []).append(node.host)
+    for (actual, configured, same_types), hosts in changed.items():
         yield (
             hosts,
-            "HoraeDB has its data in %s; with %s it would start without them." % (real, wanted),
+            "HoraeDB has its data in %s; with %s it would start without them." % (actual, configured),
             "Set horaedb_data_dir, horaedb_object_store and horaedb_wal back%s"
-            % (OR_MOVE if alike else ". Another kind of storage needs a new cluster, to which the rows are written."),
+            % (OR_MOVE if same_types else ". Another kind of storage needs a new cluster, to which the rows are written."),
         )
 
 
@@ -265,18 +265,18 @@ def moving(topology: Topology, states: States, hosts: Sequence[str]) -> List[Mov
         runs = runs_with(states, member.host, "horaemeta") if member.host in hosts else {}
         former = (runs.get("data-dir", member.data_dir), runs.get("user", member.user), peer_url(states, member))
         if runs and former != (member.data_dir, member.user, member.peer_url):
-            moves.append(Moving(member.host, "horaemeta", _from_to((former[0], member.data_dir))))
+            moves.append(Moving(member.host, "horaemeta", _changed_directories((former[0], member.data_dir))))
     for node in topology.nodes:
         runs = runs_with(states, node.host, "horaedb") if node.host in hosts else {}
         store, wal = _stores(runs)
         changed = ([store, wal], runs.get("user")) != (_wanted(node), node.user) or bool(node.former_name)
         if runs and changed and (store[0], wal[0]) == (node.store, node.wal):
-            moves.append(Moving(node.host, "horaedb", _from_to((store[1], node.store_dir), (wal[1], node.wal_dir))))
+            moves.append(Moving(node.host, "horaedb", _changed_directories((store[1], node.store_dir), (wal[1], node.wal_dir))))
     return moves
 
 
 def data_directories(topology: Topology, states: States) -> Dict[str, List[str]]:
-    """Return the data directories of each host's daemons, both the current ones and those in the inventory."""
+    """Return the data directories of each host's daemons, both the current and the configured ones."""
     by_host: Dict[str, List[str]] = {}
     for host in topology.hosts:
         member, node = topology.member(host), topology.node(host)
@@ -288,18 +288,18 @@ def data_directories(topology: Topology, states: States) -> Dict[str, List[str]]
     return by_host
 
 
-def _from_to(*pairs: Tuple[str, str]) -> Tuple[Tuple[str, str], ...]:
+def _changed_directories(*pairs: Tuple[str, str]) -> Tuple[Tuple[str, str], ...]:
     return tuple(sorted({(source, target) for source, target in pairs if source and target and source != target}))
 
 
 def without_moves(findings: Sequence[Finding], moved: Sequence[Moving]) -> List[Finding]:
     """Omit the findings that a move resolves."""
-    members, nodes = ({one.host for one in moved if one.daemon == daemon} for daemon in ("horaemeta", "horaedb"))
+    members, nodes = ({move.host for move in moved if move.daemon == daemon} for daemon in ("horaemeta", "horaedb"))
     rules = {user.id: members | nodes, member_data.id: members, member_address.id: members, data_place.id: nodes, node_name.id: nodes}
     return [finding for finding in findings if finding.rule not in rules or not set(finding.hosts) <= rules[finding.rule]]
 
 
-def _place(store: Tuple[str, str], wal: Tuple[str, str]) -> str:
+def _describe_storage(store: Tuple[str, str], wal: Tuple[str, str]) -> str:
     return "the object store %s and the WAL %s" % (" ".join(store).strip(), " ".join(wal).strip())
 
 

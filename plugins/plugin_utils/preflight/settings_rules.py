@@ -26,25 +26,25 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables i
 Vars = Mapping[str, Any]
 
 
-def _given(*faults: tuple[Sequence[str], str, str]) -> Faults:
-    """Turn problems into findings. One pass over a file finds problems of every kind, so these rules don't search themselves."""
+def _pass_through(*faults: tuple[Sequence[str], str, str]) -> Faults:
+    """Turn problems into findings. One pass over a file finds problems of every kind, so these rules only pass them on."""
     yield from faults
 
 
 # Kind of problem -> rule.
 RULES = {
-    schema_check.UNKNOWN: rule("settings.unknown")(_given),
-    schema_check.VALUE: rule("settings.value")(_given),
-    schema_check.MISSING: rule("settings.missing")(_given),
-    schema_check.TOGETHER: rule("settings.together")(_given),
-    schema_check.UNUSED: rule("settings.unused", WARNING)(_given),
-    schema_check.UNWISE: rule("settings.unwise", WARNING)(_given),
+    schema_check.UNKNOWN: rule("settings.unknown")(_pass_through),
+    schema_check.VALUE: rule("settings.value")(_pass_through),
+    schema_check.MISSING: rule("settings.missing")(_pass_through),
+    schema_check.TOGETHER: rule("settings.together")(_pass_through),
+    schema_check.UNUSED: rule("settings.unused", WARNING)(_pass_through),
+    schema_check.UNWISE: rule("settings.unwise", WARNING)(_pass_through),
 }
 ENVIRONMENT_RULES = {
-    schema_check.UNKNOWN: rule("environment.unknown")(_given),
-    schema_check.VALUE: rule("environment.value")(_given),
+    schema_check.UNKNOWN: rule("environment.unknown")(_pass_through),
+    schema_check.VALUE: rule("environment.value")(_pass_through),
 }
-VERSION, VERSION_KNOWN = rule("settings.version")(_given), rule("settings.schema", WARNING)(_given)
+VERSION, VERSION_KNOWN = rule("settings.version")(_pass_through), rule("settings.schema", WARNING)(_pass_through)
 
 # Values that this collection requires.
 _FIXED: Mapping[str, Mapping[str, object]] = {
@@ -59,49 +59,49 @@ def problems(built: Built, members: Mapping[str, Vars], nodes: Mapping[str, Vars
     for daemon, hosts in (("horaemeta", members), ("horaedb", nodes)):
         for host, values in hosts.items():
             messages = [_plain(finding.what + " " + finding.change) for finding in findings if host in finding.hosts or not finding.hosts]
-            for judge, what, change, variable in _of_host(daemon, built.topology, host, values, bool(built.unreadable)):
+            for problem_rule, message, change, variable in _host_problems(daemon, built.topology, host, values, bool(built.unreadable)):
                 if not any(_names(text, variable) for text in messages):
-                    hosts_by_problem.setdefault((judge, what, change), []).append(host)
-    return [finding for (judge, what, change), named in hosts_by_problem.items() for finding in judge((named, what, change))]
+                    hosts_by_problem.setdefault((problem_rule, message, change), []).append(host)
+    return [finding for (problem_rule, message, change), hosts in hosts_by_problem.items() for finding in problem_rule((hosts, message, change))]
 
 
-def _of_host(daemon: str, topology: Topology, host: str, values: Vars, doubtful: bool) -> Iterator[tuple[Rule, str, str, str]]:
-    """Yield the rule, problem, remedy and variable of each problem. With `doubtful`, derived values may be wrong and are skipped."""
+def _host_problems(daemon: str, topology: Topology, host: str, values: Vars, has_unreadable: bool) -> Iterator[tuple[Rule, str, str, str]]:
+    """Yield the rule, problem, remedy and variable of each problem. With `has_unreadable`, derived values may be wrong and are skipped."""
     variable = "%s_version" % daemon
     version = str(values.get(variable))
     try:
-        judge = schema_check.pick(daemon, version)
+        schema = schema_check.pick(daemon, version)
     except ValueError:
         yield VERSION, "%s is %r." % (variable, version), "Write a version such as 2.1.0. Correct %s." % variable, variable
         return
-    if keys.number(judge.version) != keys.number(version):
+    if keys.number(schema.version) != keys.number(version):
         yield (
             VERSION_KNOWN,
-            "%s is %s, for which this collection has no schema. The file is checked against version %s." % (variable, version, judge.version),
+            "%s is %s, for which this collection has no schema. The file is checked against version %s." % (variable, version, schema.version),
             "Known are: %s." % ", ".join(keys.versions(daemon)),
             variable,
         )
     environment = values.get("%s_environment" % daemon) or {}
-    features = [name for name, feature in judge.features.items() if boolean(values.get(feature["variable"]) or False, strict=False)]
+    features = [name for name, feature in schema.features.items() if boolean(values.get(feature["variable"]) or False, strict=False)]
     inputs = settings_of(daemon, values)
     if not all(isinstance(mapping, Mapping) for mapping in (*inputs, environment)):
         # The model's own rules report this.
         return
     tree = (horaedb_config if daemon == "horaedb" else horaemeta_config)(topology, host, *inputs)
-    host_problems = [(problem, "") for problem in rules.problems(judge, tree, version, environment, features)]
-    fixed = list(_fixed(schema_check.Check(judge, tree, version, environment), environment))
+    host_problems = [(problem, "") for problem in rules.problems(schema, tree, version, environment, features)]
+    fixed = list(_fixed(schema_check.Check(schema, tree, version, environment), environment))
     # Report a wrong mode only once, without the resulting errors in its table.
-    beside = [problem.path[:-1] or problem.path for problem, _name in fixed]
-    for problem, name in fixed + [one for one in host_problems if not any(one[0].path[: len(table)] == table for table in beside)]:
+    fixed_tables = [problem.path[:-1] or problem.path for problem, _name in fixed]
+    for problem, name in fixed + [pair for pair in host_problems if not any(pair[0].path[: len(table)] == table for table in fixed_tables)]:
         if problem.kind in (schema_check.TOGETHER, schema_check.UNWISE):
             # These kinds are about the effective value.
-            over = judge.paths[schema_check.dotted(problem.path)].env
-            name = _in_environment(daemon, over) if over in environment else ""
+            env_name = schema.paths[schema_check.dotted(problem.path)].env
+            name = _in_environment(daemon, env_name) if env_name in environment else ""
         variable, written = (name, True) if name else variable_of(daemon, problem.path, values)
-        if written or not doubtful or problem.kind == schema_check.MISSING:
+        if written or not has_unreadable or problem.kind == schema_check.MISSING:
             kinds = ENVIRONMENT_RULES if name else RULES
             yield kinds.get(problem.kind, RULES[problem.kind]), problem.what, _change(problem, variable), variable
-    for problem in schema_check.environment_problems(judge, environment):
+    for problem in schema_check.environment_problems(schema, environment):
         variable = _in_environment(daemon, problem.path[0])
         yield ENVIRONMENT_RULES[problem.kind], problem.what, _change(problem, variable), variable
 
@@ -113,14 +113,14 @@ def _in_environment(daemon: str, name: str) -> str:
 def _fixed(check: schema_check.Check, environment: Vars) -> Iterator[tuple[SettingProblem, str]]:
     """Yield each problem with the environment variable that causes it, or an empty text."""
     daemon = check.schema.daemon
-    for path, only in _FIXED[daemon].items():
+    for path, required in _FIXED[daemon].items():
         value = check.value(path)
-        if value is None or value == only:
+        if value is None or value == required:
             continue
-        shown, wanted = (str(one).lower() if isinstance(one, bool) else one for one in (value, only))
+        actual, expected = (str(item).lower() if isinstance(item, bool) else item for item in (value, required))
         name = check.schema.paths[path].env
-        what = "%s is %s, but this collection only supports %s." % (path, shown, wanted)
-        yield SettingProblem(tuple(path.split(".")), schema_check.VALUE, what), _in_environment(daemon, name) if name in environment else ""
+        message = "%s is %s, but this collection only supports %s." % (path, actual, expected)
+        yield SettingProblem(tuple(path.split(".")), schema_check.VALUE, message), _in_environment(daemon, name) if name in environment else ""
 
 
 def _change(problem: SettingProblem, variable: str) -> str:

@@ -41,8 +41,8 @@ class StorageFacts:
     @property
     def machines(self) -> Dict[str, str]:
         """Host -> digest of its machine ID. The ID itself is confidential and shouldn't leave the machine."""
-        observed = {host: state.machine for host, state in self.states.items() if state.machine}
-        return {host: hashlib.sha256(machine.encode()).hexdigest()[:16] for host, machine in observed.items()}
+        machine_ids = {host: state.machine for host, state in self.states.items() if state.machine}
+        return {host: hashlib.sha256(machine.encode()).hexdigest()[:16] for host, machine in machine_ids.items()}
 
     @property
     def running(self) -> Dict[str, str]:
@@ -53,8 +53,8 @@ class StorageFacts:
     def fresh(self) -> bool:
         """No cluster is running and all members' disks are empty, so HoraeMeta would start from nothing."""
         members = self.topology.members
-        observed = all(member.host in self.states and not self.states[member.host].member_holds for member in members)
-        return bool(members) and observed and not live_rules.lives(self.seen)
+        all_empty = all(member.host in self.states and not self.states[member.host].member_holds for member in members)
+        return bool(members) and all_empty and not live_rules.lives(self.seen)
 
     @property
     def new(self) -> bool:
@@ -63,7 +63,7 @@ class StorageFacts:
 
     def of(self, key: str) -> Any:
         """Return the first value of this key that isn't None."""
-        return next((one[key] for one in self.tried.values() if one.get(key) is not None), None)
+        return next((result[key] for result in self.tried.values() if result.get(key) is not None), None)
 
     @property
     def owner(self) -> Optional[Mapping[str, Any]]:
@@ -88,7 +88,7 @@ class StorageFacts:
     @property
     def former(self) -> List[str]:
         """Endpoint, bucket and prefix of each running data node."""
-        return [_objects(file) for file in self.files if file.get(BUCKET)]
+        return [_object_location(file) for file in self.files if file.get(BUCKET)]
 
     @property
     def ours(self) -> bool:
@@ -103,7 +103,7 @@ class StorageFacts:
         return "or take it over, if no cluster uses it, with -e %s=%s." % (TAKE, self.place)
 
 
-def _objects(file: Mapping[str, str]) -> str:
+def _object_location(file: Mapping[str, str]) -> str:
     """Return endpoint, bucket and prefix from the settings of a running data node."""
     table = {"type": file.get(TYPE), "endpoint": file.get(ENDPOINT), "bucket": file[BUCKET], "prefix": file.get(PREFIX)}
     return place_of(table).partition(" ")[2]
@@ -112,8 +112,8 @@ def _objects(file: Mapping[str, str]) -> str:
 def reported(storage: StorageFacts) -> List[Finding]:
     """Return the findings of storage_check. Equal findings of several nodes are combined."""
     hosts: Dict[Finding, List[str]] = {}
-    for host, one in storage.tried.items():
-        for entry in one.get("findings", ()):
+    for host, result in storage.tried.items():
+        for entry in result.get("findings", ()):
             hosts.setdefault(Finding(**dict(entry, hosts=())), []).append(host)
     return [replace(finding, hosts=tuple(names)) for finding, names in hosts.items()]
 
@@ -128,12 +128,12 @@ def wals_differ(storage: StorageFacts) -> Faults:
     yield from _differ(storage, "wal", "horaedb_wal", "WAL")
 
 
-def _differ(storage: StorageFacts, key: str, variable: str, what: str) -> Faults:
-    pairs = [(host, one[key]) for host, one in storage.tried.items() if one.get(key)]
+def _differ(storage: StorageFacts, key: str, variable: str, label: str) -> Faults:
+    pairs = [(host, result[key]) for host, result in storage.tried.items() if result.get(key)]
     if len({place for _host, place in pairs}) > 1:
         yield (
             tuple(host for host, _place in pairs),
-            "the data nodes have different places for the %s (%s); a shard that moves would not find its data." % (what, by_value(pairs)),
+            "the data nodes have different places for the %s (%s); a shard that moves would not find its data." % (label, by_value(pairs)),
             "Give %s one value for all data nodes." % variable,
         )
 
@@ -169,7 +169,7 @@ def moved_store(storage: StorageFacts) -> Faults:
     if storage.configured in former:
         return
     # The cluster is older than the marks, and its former storage is unknown or has only changed its endpoint.
-    if storage.of("holds") and (not former or storage.place in [there.rpartition(" ")[2] for there in former]):
+    if storage.of("holds") and (not former or storage.place in [location.rpartition(" ")[2] for location in former]):
         return
     yield (
         tuple(storage.tried),
@@ -185,7 +185,7 @@ def copied_store(storage: StorageFacts) -> Faults:
     """Find a copy that the running data nodes don't write to. The same bucket and prefix at another endpoint may be the same storage."""
     running = [node.host for node in storage.seen.nodes if node.reachable]
     files = [storage.states[host].runs.get("horaedb", {}) for host in running if host in storage.states]
-    places = {_objects(file).rpartition(" ")[2] for file in files if file.get(BUCKET)}
+    places = {_object_location(file).rpartition(" ")[2] for file in files if file.get(BUCKET)}
     # For hosts outside of this run, only the mark contains the storage.
     others = {*places, (storage.owner or {}).get("place") or storage.place} - {storage.place}
     if storage.ours and running and others and storage.taken != storage.place:
@@ -209,10 +209,10 @@ def moved_wal(storage: StorageFacts) -> Faults:
     texts = (file.get("analytic.wal.kafka.client.boost_brokers", "") for file in storage.files)
     former = sorted({broker for text in texts for broker in re.findall(r'[^\[\]", ]+', text)})
     # If no data node is running, an assignment record proves that the cluster was in use and has topics.
-    proved = storage.seen.cluster is not None and storage.seen.cluster.record is not None
-    known = (storage.owner or {}).get("kafka") if storage.ours else None
-    same = not known or storage.of("kafka") in (None, known)
-    if not (former or proved) or set(former) & set(brokers) or (storage.of("topics") and same):
+    has_record = storage.seen.cluster is not None and storage.seen.cluster.record is not None
+    marked_id = (storage.owner or {}).get("kafka") if storage.ours else None
+    same_kafka = not marked_id or storage.of("kafka") in (None, marked_id)
+    if not (former or has_record) or set(former) & set(brokers) or (storage.of("topics") and same_kafka):
         return
     yield (
         tuple(storage.tried),
@@ -228,20 +228,20 @@ def nodes_joining(storage: StorageFacts) -> Faults:
     topology, observed = storage.topology, storage.seen
     if topology.static or observed.cluster is None or observed.cluster.record is None:
         return
-    known, there = live_rules.known_nodes(observed), [node.host for node in observed.nodes if node.reachable]
-    new = [node.host for node in topology.nodes if node.name not in known and node.host in storage.tried and node.host not in there]
-    owing = moved_shards.former_owners(topology, observed)
+    known_names, reachable = live_rules.known_nodes(observed), [node.host for node in observed.nodes if node.reachable]
+    new = [node.host for node in topology.nodes if node.name not in known_names and node.host in storage.tried and node.host not in reachable]
+    former_owners = moved_shards.former_owners(topology, observed)
     if len(new) > 1:
         yield (
             new,
             "they would join at once, and HoraeDB may lose rows of a shard that comes back to a process that gave it away.",
             "Add one at a time: take %s out of the group horaedb for this run." % ", ".join(new[1:]),
         )
-    elif new and owing:
+    elif new and former_owners:
         yield (
             new,
             "%s gave shards to other data nodes while running, and HoraeDB may lose rows of a shard that comes back to the same process."
-            % ", ".join(owing),
+            % ", ".join(former_owners),
             "Take %s out of the group horaedb, run horaedb.cluster.site, which restarts them, and add it after that." % new[0],
         )
 
@@ -249,13 +249,13 @@ def nodes_joining(storage: StorageFacts) -> Faults:
 @rule("store.members-empty")
 def members_lost(storage: StorageFacts) -> Faults:
     """Refuse empty members if the remote storage has data. live_rules.members_lost does the same for local disks."""
-    holds = [name for name, there in (("objects", storage.of("holds")), ("topics", storage.of("topics"))) if there]
-    if not (storage.ours and storage.fresh and holds) or storage.taken == storage.place:
+    contents = [name for name, present in (("objects", storage.of("holds")), ("topics", storage.of("topics"))) if present]
+    if not (storage.ours and storage.fresh and contents) or storage.taken == storage.place:
         return
     yield (
         tuple(member.host for member in storage.topology.members),
         "HoraeMeta's data directories are empty, while this cluster's storage (%s) has %s. An empty HoraeMeta would overwrite them."
-        % (storage.place, " and ".join(holds)),
+        % (storage.place, " and ".join(contents)),
         "Restore HoraeMeta from a snapshot (docs/backup.md). If you don't need the data, remove the objects below the prefix, with the object %s, "
         "and the WAL's topics." % (storage.place + "/" + OWNER),
     )
@@ -266,12 +266,12 @@ def used_topics(storage: StorageFacts) -> Faults:
     topics = storage.of("topics")
     if not topics or not storage.new or storage.ours:
         return
-    shown = ", ".join(topics[:4]) + (" and %d more" % (len(topics) - 4) if len(topics) > 4 else "")
+    topic_list = ", ".join(topics[:4]) + (" and %d more" % (len(topics) - 4) if len(topics) > 4 else "")
     yield (
         tuple(storage.tried),
         "the cluster is new, and the brokers already have topics of HoraeDB (%s). Their names don't include the cluster, so both clusters would write "
         "to the same topics."
-        % shown,
+        % topic_list,
         "Set horaedb_wal.kafka.client.boost_brokers to other brokers: each HoraeDB cluster needs its own. If no cluster uses them any more, "
         "delete them: kafka-topics.sh --bootstrap-server BROKER --delete --topic '(wal|manifest)_(data|meta)_[0-9]+'.",
     )
@@ -279,11 +279,11 @@ def used_topics(storage: StorageFacts) -> Faults:
 
 @rule("clock.apart", WARNING)
 def clocks_apart(storage: StorageFacts) -> Faults:
-    offsets = {host: float(one["offset"]) for host, one in storage.tried.items() if one.get("offset") is not None}
+    offsets = {host: float(result["offset"]) for host, result in storage.tried.items() if result.get("offset") is not None}
     if not offsets or max(offsets.values()) - min(offsets.values()) <= CLOCKS_APART:
         return
-    least = min(offsets.values())
-    pairs: List[Tuple[str, object]] = [(host, "%+d s" % round(offset - least)) for host, offset in offsets.items()]
+    lowest = min(offsets.values())
+    pairs: List[Tuple[str, object]] = [(host, "%+d s" % round(offset - lowest)) for host, offset in offsets.items()]
     yield (
         tuple(offsets),
         "the clocks of the data nodes differ (%s); rows get the time of the node that receives them." % by_value(pairs),

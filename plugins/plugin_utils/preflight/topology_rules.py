@@ -37,20 +37,20 @@ def members_disagree(topology: Topology) -> Faults:
         ("cluster_name", "horaemeta_default_cluster_name"),
         ("root_path", "horaemeta_storage_root_path"),
     ):
-        yield from _differing(topology, field, variable, "whichever leads first would win")
+        yield from _differing_members(topology, field, variable, "whichever leads first would win")
 
 
 @rule("members.http-port")
 def http_ports_disagree(topology: Topology) -> Faults:
-    yield from _differing(topology, "http_port", "horaemeta_http_port", "members forward to the leader on their OWN http port")
+    yield from _differing_members(topology, "http_port", "horaemeta_http_port", "members forward to the leader on their OWN http port")
 
 
-def _differing(topology: Topology, field: str, variable: str, why: str) -> Faults:
+def _differing_members(topology: Topology, field: str, variable: str, reason: str) -> Faults:
     pairs = [(m.host, getattr(m, field)) for m in topology.members]
     if len({value for _host, value in pairs}) > 1:
         yield (
             hosts_of(topology.members),
-            "%s differs between the members (%s); %s." % (variable, by_value(pairs), why),
+            "%s differs between the members (%s); %s." % (variable, by_value(pairs), reason),
             "Give %s one value for all members." % variable,
         )
 
@@ -78,12 +78,12 @@ def dynamic_wal(topology: Topology) -> Faults:
     yield from _local_under_dynamic(topology, local, "WAL", "horaedb_wal")
 
 
-def _local_under_dynamic(topology: Topology, local: Sequence[Tuple[Node, str]], what: str, variable: str) -> Faults:
+def _local_under_dynamic(topology: Topology, local: Sequence[Tuple[Node, str]], label: str, variable: str) -> Faults:
     if local and topology.topology_type == "dynamic":
         kinds = by_value([(node.host, kind) for node, kind in local])
         yield (
             hosts_of([node for node, _kind in local]),
-            "the %s is local (%s) while TOPOLOGY_TYPE is dynamic: shards move to nodes that don't have their data." % (what, kinds),
+            "the %s is local (%s) while TOPOLOGY_TYPE is dynamic: shards move to nodes that don't have their data." % (label, kinds),
             "Set %s to remote storage, or horaemeta_topology_type to static." % variable,
         )
 
@@ -100,7 +100,7 @@ def few_shards(topology: Topology) -> Faults:
         )
 
 
-def _dialled(url: str) -> Optional[Tuple[str, int]]:
+def _host_and_port(url: str) -> Optional[Tuple[str, int]]:
     """Return host and port of an http://host:port, or None for any other text."""
     try:
         parts = urlsplit(url)
@@ -114,7 +114,7 @@ def _dialled(url: str) -> Optional[Tuple[str, int]]:
 @rule("endpoint.url")
 def endpoint_url(topology: Topology) -> Faults:
     for node in topology.nodes if topology.members else ():
-        if _dialled(node.meta_addr) is None:
+        if _host_and_port(node.meta_addr) is None:
             yield (
                 (node.host,),
                 "meta_addr would be %r; HoraeDB takes exactly one http://host:port." % node.meta_addr,
@@ -124,10 +124,10 @@ def endpoint_url(topology: Topology) -> Faults:
 
 @rule("endpoint.direct")
 def endpoint_direct(topology: Topology) -> Faults:
-    members = {_dialled(url) for member in topology.members for url in (member.client_url, member.etcd.url)} - {None}
+    members = {_host_and_port(url) for member in topology.members for url in (member.client_url, member.etcd.url)} - {None}
     for node in topology.nodes if len(topology.members) > 1 else ():
         # Compare the result, which may come from the variable, a URL, horaedb_settings or the environment.
-        if _dialled(node.meta_addr) in members:
+        if _host_and_port(node.meta_addr) in members:
             yield (
                 (node.host,),
                 "meta_addr is %s, one of %d members: when it stops for %d s, HoraeMeta forgets the shards of every node that has it."
@@ -138,14 +138,14 @@ def endpoint_direct(topology: Topology) -> Faults:
 
 @rule("names.cluster")
 def cluster_name(topology: Topology) -> Faults:
-    why = "HoraeDB panics at start when HoraeMeta doesn't know the cluster"
-    yield from _named_otherwise(topology, "cluster_name", topology.cluster, "horaedb_cluster_name", why)
+    reason = "HoraeDB panics at start when HoraeMeta doesn't know the cluster"
+    yield from _differing_nodes(topology, "cluster_name", topology.cluster, "horaedb_cluster_name", reason)
 
 
 @rule("names.root")
 def root_path(topology: Topology) -> Faults:
-    why = "a mismatch silently disables failover"
-    yield from _named_otherwise(topology, "root_path", topology.root_path, "horaedb_etcd_root_path", why)
+    reason = "a mismatch silently disables failover"
+    yield from _differing_nodes(topology, "root_path", topology.root_path, "horaedb_etcd_root_path", reason)
     if topology.members and topology.root_path and not topology.root_path.startswith("/"):
         yield (
             hosts_of(topology.members),
@@ -154,13 +154,13 @@ def root_path(topology: Topology) -> Faults:
         )
 
 
-def _named_otherwise(topology: Topology, field: str, here: str, variable: str, why: str) -> Faults:
-    differing = [n for n in topology.nodes if getattr(n, field) != here]
+def _differing_nodes(topology: Topology, field: str, member_value: str, variable: str, reason: str) -> Faults:
+    differing = [n for n in topology.nodes if getattr(n, field) != member_value]
     if differing and topology.members:
         yield (
             hosts_of(differing),
-            "HoraeMeta has %r, HoraeDB has %s; %s." % (here, by_value([(n.host, repr(getattr(n, field))) for n in differing]), why),
-            "Leave %s at null, or set it to %r." % (variable, here),
+            "HoraeMeta has %r, HoraeDB has %s; %s." % (member_value, by_value([(n.host, repr(getattr(n, field))) for n in differing]), reason),
+            "Leave %s at null, or set it to %r." % (variable, member_value),
         )
 
 
@@ -210,10 +210,10 @@ def long_lease(topology: Topology) -> Faults:
     for node in topology.nodes:
         lease = _lease(node)
         if lease is not None and lease >= FORGETS:
-            apart = lease * HEARTBEAT
+            interval = lease * HEARTBEAT
             yield (
                 (node.host,),
                 "with a lease of %s heartbeats are %.1f s apart. HoraeMeta forgets a node after %d s of silence, so a restart may take %.1f s only."
-                % (node.lease, apart, FORGETS, max(0.0, FORGETS - apart)),
+                % (node.lease, interval, FORGETS, max(0.0, FORGETS - interval)),
                 "Set horaedb_settings.cluster_deployment.meta_client.lease to 3s.",
             )

@@ -91,10 +91,10 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
 
 def _silences(topology: Topology, silence: float, silence_locked: float) -> Tuple[float, float]:
     """Limit the configured times: a healthy node must not count as silent, and a silent node must be protected before its shards are forgotten."""
-    least = INTERVAL + ROUTED_TIMEOUT
-    most = FORGOTTEN - ROOM - longest_period(topology)
-    bounded = max(least, min(silence, most))
-    return bounded, max(bounded, min(silence_locked, most))
+    minimum = INTERVAL + ROUTED_TIMEOUT
+    maximum = FORGOTTEN - ROOM - longest_period(topology)
+    bounded = max(minimum, min(silence, maximum))
+    return bounded, max(bounded, min(silence_locked, maximum))
 
 
 @dataclass(frozen=True)

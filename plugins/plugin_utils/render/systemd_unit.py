@@ -73,7 +73,7 @@ def service_unit(
     `container`: `engine`, `name`, the names of the variables in `environment`, and additional `options` of the engine. The command then
     runs inside the image, started by the engine's client, which needs root and provides the sandbox. `directory`: the working directory.
     """
-    wanted = "network-online.target"
+    dependencies = "network-online.target"
     identity = ["User=%s" % user, "Group=%s" % group]
     start = [*(["WorkingDirectory=" + directory] if directory else []), "ExecStart=%s" % command]
     confinement = [*SANDBOX, "PrivateUsers=%s" % ("yes" if private_users else "no")]
@@ -82,7 +82,7 @@ def service_unit(
     if container:
         engine = service_container.engine_of(container["engine"])
         # With Requires instead of Wants, a restart of docker would leave the service stopped.
-        wanted = " ".join([wanted, *engine.services])
+        dependencies = " ".join([dependencies, *engine.services])
         variables = container.get("environment") or ()
         options = [*(["--workdir=" + directory] if directory else []), *(container.get("options") or ())]
         identity, confinement = [], ["UMask=0027"]
@@ -90,10 +90,10 @@ def service_unit(
     unit: List[str] = [
         "[Unit]",
         "Description=%s" % description,
-        "Wants=%s" % wanted,
+        "Wants=%s" % dependencies,
         # Without its disk a single member would start from nothing and assign shards and table IDs from zero.
         *(["RequiresMountsFor=%s" % " ".join(writable)] if writable else []),
-        " ".join(["After=%s" % wanted, *after]),
+        " ".join(["After=%s" % dependencies, *after]),
         # Both daemons exit if a peer isn't available yet, HoraeMeta even with code 0. systemd must restart them without a limit.
         "StartLimitIntervalSec=0",
         "",

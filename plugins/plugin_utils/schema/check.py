@@ -83,7 +83,7 @@ class Check:
         return list(self._table(self.schema.root, self._tree, ()))
 
     def value(self, path: str) -> Any:
-        """Return the value that the daemon will use, from the environment, the tree or the defaults. None if there is none, or none that it can read."""
+        """Return the value that the daemon will use, from the environment, the tree or the defaults. None if it is missing or unreadable."""
         node = self.schema.paths[path]
         if isinstance(node, Key) and node.env in self._environment:
             try:
@@ -103,15 +103,15 @@ class Check:
             return
         keys = table.keys
         if table.variant:
-            here, chosen = (*path, table.variant), tree.get(table.variant)
+            variant_path, chosen = (*path, table.variant), tree.get(table.variant)
             if table.variant not in tree:
-                what = "%s is missing; it selects the kind of the table." % dotted(here)
-                yield SettingProblem(here, MISSING, what, "Use one of %s." % ", ".join(table.variants))
+                message = "%s is missing; it selects the kind of the table." % dotted(variant_path)
+                yield SettingProblem(variant_path, MISSING, message, "Use one of %s." % ", ".join(table.variants))
                 return
             if not isinstance(chosen, str) or chosen not in table.variants:
-                yield from self._known(keys[table.variant], chosen, here)
+                yield from self._known(keys[table.variant], chosen, variant_path)
                 return
-            yield from self._built(table.variants[chosen], chosen, here)
+            yield from self._built(table.variants[chosen], chosen, variant_path)
             keys = {**keys, **table.variants[chosen].keys}
         for name, value in tree.items():
             if name in keys:
@@ -159,9 +159,9 @@ class Check:
         if not isinstance(value, list):
             yield SettingProblem(path, VALUE, "%s must be an array of tables." % dotted(path), "Write a list.")
             return
-        one = Table(table.name, table.keys)
+        entry_table = Table(table.name, table.keys)
         for index, entry in enumerate(value):
-            yield from self._table(one, entry, (*path, index))
+            yield from self._table(entry_table, entry, (*path, index))
 
     def _absent(self, node: Node, table: Table, path: Path) -> Iterator[SettingProblem]:
         if isinstance(node, Table) and node.required:
@@ -169,13 +169,13 @@ class Check:
         elif isinstance(node, Key) and node.env and node.env in self._environment:
             return
         elif node.required or table.complete:
-            why = "; the table %s needs all of its keys" % dotted(path[:-1]) if table.complete else ""
+            reason = "; the table %s needs all of its keys" % dotted(path[:-1]) if table.complete else ""
             hint = "Its value is %s." % values.wanted(node) if isinstance(node, Key) else ""
-            yield SettingProblem(path, MISSING, "%s is missing%s." % (dotted(path), why), hint)
+            yield SettingProblem(path, MISSING, "%s is missing%s." % (dotted(path), reason), hint)
 
     def _built(self, variant: Table, name: str, path: Path) -> Iterator[SettingProblem]:
-        gone = variant.until and number(self._version) > number(variant.until)
-        if gone and variant.feature not in self._features:
+        is_removed = variant.until and number(self._version) > number(variant.until)
+        if is_removed and variant.feature not in self._features:
             feature = self.schema.features[variant.feature]
             yield SettingProblem(
                 path,
@@ -185,37 +185,37 @@ class Check:
             )
 
     def _unknown(self, table: Table, keys: Mapping[str, Node], name: str, tree: Mapping[str, Any], path: Path) -> SettingProblem:
-        here = dotted((*path, name))
+        full_path = dotted((*path, name))
         for pattern, explanation in self.schema.wrong.items():
-            if fnmatch.fnmatchcase(here, pattern):
+            if fnmatch.fnmatchcase(full_path, pattern):
                 remedy = "Use %s." % explanation["use"] if "use" in explanation else REMOVE
-                return SettingProblem((*path, name), UNKNOWN, "%s is not a key of %s. %s" % (here, self.schema.name, explanation["text"]), remedy)
+                return SettingProblem((*path, name), UNKNOWN, "%s is not a key of %s. %s" % (full_path, self.schema.name, explanation["text"]), remedy)
         fatal = not path and self.schema.unknown_root == "fatal"
-        what = "%s is not a key of %s, which %s." % (here, self.schema.name, "wouldn't start" if fatal else "would ignore it")
+        message = "%s is not a key of %s, which %s." % (full_path, self.schema.name, "wouldn't start" if fatal else "would ignore it")
         if self.schema.keys_any_case and name.lower() in keys:
             # Configuration files are read in the schema's spelling. In an inventory's settings, both spellings would reach the daemon.
-            what = "%s is another spelling of the key %s, which %s reads in any case." % (here, name.lower(), self.schema.name)
+            message = "%s is another spelling of the key %s, which %s reads in any case." % (full_path, name.lower(), self.schema.name)
         others = [kind for kind, variant in table.variants.items() if name in variant.keys]
         if others:
             return SettingProblem(
                 (*path, name),
                 UNKNOWN,
-                "%s belongs to %s %s, and %s is %s." % (here, table.variant, " and ".join(others), table.variant, tree[table.variant]),
+                "%s belongs to %s %s, and %s is %s." % (full_path, table.variant, " and ".join(others), table.variant, tree[table.variant]),
                 REMOVE,
             )
-        return SettingProblem((*path, name), UNKNOWN, what, self._meant(keys, name, path))
+        return SettingProblem((*path, name), UNKNOWN, message, self._meant(keys, name, path))
 
     def _meant(self, keys: Mapping[str, Node], name: str, path: Path) -> str:
         """Suggest a valid key: a similar name in this table, or the same name in another one."""
-        sure, perhaps = (difflib.get_close_matches(name.lower(), keys, 1, cutoff) for cutoff in (0.75, 0.6))
+        close_matches, loose_matches = (difflib.get_close_matches(name.lower(), keys, 1, cutoff) for cutoff in (0.75, 0.6))
         elsewhere = [other for other in self.schema.paths if other.rpartition(".")[2] == name]
-        if sure or not elsewhere and perhaps:
-            return "Did you mean %s?" % dotted((*path, (sure or perhaps)[0]))
+        if close_matches or not elsewhere and loose_matches:
+            return "Did you mean %s?" % dotted((*path, (close_matches or loose_matches)[0]))
         if elsewhere:
             return "Did you mean %s?" % " or ".join(elsewhere[:2])
-        far = difflib.get_close_matches(dotted((*path, name)), self.schema.paths, 1, 0.8)
-        if far and not dotted(path).startswith(far[0]):
-            return "Did you mean %s?" % far[0]
+        similar_paths = difflib.get_close_matches(dotted((*path, name)), self.schema.paths, 1, 0.8)
+        if similar_paths and not dotted(path).startswith(similar_paths[0]):
+            return "Did you mean %s?" % similar_paths[0]
         return "The valid keys are %s." % ", ".join(sorted(keys)) if len(keys) <= _MANY else "docs/configuration.md lists the valid keys."
 
 
@@ -240,12 +240,12 @@ def _same(key: Key, value: Any) -> bool:
 
 def environment_problems(schema: Schema, environment: Mapping[str, Any]) -> list[SettingProblem]:
     """Return the problems of the environment: unknown variables with the daemon's prefix, unreadable values, and values that a process can't have."""
-    known = {**{name: key for name, (_path, key) in schema.overrides.items()}, **schema.environment}
+    valid_keys = {**{name: key for name, (_path, key) in schema.overrides.items()}, **schema.environment}
     [other] = [schema_keys.load(daemon, schema_keys.versions(daemon)[-1]) for daemon in schema_keys.DAEMONS if daemon != schema.daemon]
     problems: list[SettingProblem] = []
     for name, value in environment.items():
         before = len(problems)
-        key = known.get(name)
+        key = valid_keys.get(name)
         explanation = next((explanation for pattern, explanation in schema.wrong_environment.items() if fnmatch.fnmatchcase(name, pattern)), None)
         if key is not None:
             problems += _environment_value(schema, name, key, value)
@@ -253,24 +253,24 @@ def environment_problems(schema: Schema, environment: Mapping[str, Any]) -> list
             remedy = "Use the key %s." % explanation["use"] if "use" in explanation else ""
             problems.append(SettingProblem((name,), UNKNOWN, "%s has no effect in %s. %s" % (name, schema.name, explanation["text"]), remedy))
         elif name in other.overrides:
-            what = "%s is a variable of %s, not of %s." % (name, other.title, schema.name)
-            problems.append(SettingProblem((name,), UNKNOWN, what, "Move it to %s_environment." % other.daemon))
+            message = "%s is a variable of %s, not of %s." % (name, other.title, schema.name)
+            problems.append(SettingProblem((name,), UNKNOWN, message, "Move it to %s_environment." % other.daemon))
         else:
-            shape = name.upper().replace("-", "_")
-            ours = shape.startswith(_OURS)
-            near = difflib.get_close_matches(shape, known, 1, 0.85)
-            if ours and not near:
+            normalized = name.upper().replace("-", "_")
+            has_prefix = normalized.startswith(_OURS)
+            matches = difflib.get_close_matches(normalized, valid_keys, 1, 0.85)
+            if has_prefix and not matches:
                 # Most of the daemons' variables don't have the prefix.
-                near = difflib.get_close_matches(shape.partition("_")[2], known, 1, 0.85)
-            if near or ours:
-                remedy = "Did you mean %s?" % near[0] if near else "docs/configuration.md lists its variables."
+                matches = difflib.get_close_matches(normalized.partition("_")[2], valid_keys, 1, 0.85)
+            if matches or has_prefix:
+                remedy = "Did you mean %s?" % matches[0] if matches else "docs/configuration.md lists its variables."
                 problems.append(SettingProblem((name,), UNKNOWN, "%s is not a variable of %s." % (name, schema.name), remedy))
         if len(problems) == before:
-            problems += _not_given(name, value)
+            problems += _invalid_variable(name, value)
     return problems
 
 
-def _not_given(name: str, value: Any) -> Iterator[SettingProblem]:
+def _invalid_variable(name: str, value: Any) -> Iterator[SettingProblem]:
     """Find variables that the module `daemon` would refuse later. The value may be a secret."""
     if name == _SET_BY_THE_UNIT:
         yield SettingProblem((name,), UNKNOWN, "%s is set by the systemd unit." % name, REMOVE)
@@ -288,7 +288,7 @@ def _environment_value(schema: Schema, name: str, key: Key, value: Any) -> Itera
         values.from_text(key, text)
     except ValueError:
         path = schema.overrides[name][0] if name in schema.overrides else ""
-        over = ", which overrides %s in the file," % path if path else ""
+        override_note = ", which overrides %s in the file," % path if path else ""
         yield SettingProblem(
-            (name,), VALUE, "%s%s is %s, which is not %s." % (name, over, values.shown(key, text), values.wanted(key))
+            (name,), VALUE, "%s%s is %s, which is not %s." % (name, override_note, values.shown(key, text), values.wanted(key))
         )

@@ -128,11 +128,11 @@ def walk(table: Table, prefix: str = "") -> Iterator[tuple[str, Node]]:
         yield path, node
         if isinstance(node, Table):
             yield from walk(node, path + ("[]." if node.array else "."))
-    seen: set[str] = set()
+    yielded_paths: set[str] = set()
     for variant in table.variants.values():
         for path, node in walk(variant, prefix):
-            if path not in seen:
-                seen.add(path)
+            if path not in yielded_paths:
+                yielded_paths.add(path)
                 yield path, node
 
 
@@ -149,8 +149,8 @@ def versions(daemon: str) -> list[str]:
 
 def nearest(daemon: str, version: str) -> str:
     """Return this version if it has a schema, else the next lower one, else the lowest. Raises ValueError if the text isn't a version."""
-    known = versions(daemon)
-    return max((one for one in known if number(one) <= number(version)), key=number, default=known[0])
+    available = versions(daemon)
+    return max((candidate for candidate in available if number(candidate) <= number(version)), key=number, default=available[0])
 
 
 @functools.cache
@@ -190,14 +190,14 @@ def _key(name: str, body: Mapping[str, Any], danger: str) -> Key:
 
 def _table(name: str, body: Mapping[str, Any], danger: str) -> Table:
     rest = {"danger": danger, **body}
-    below = rest["danger"]
+    inherited_danger = rest["danger"]
     common, entries = rest.pop("common", {}), rest.pop("array", None)
     keys = {**rest.pop("keys", {}), **(entries or {})}
     variants = {
-        kind: _table(name, {**variant, "keys": {**variant.get("keys", {}), **common}}, below)
+        kind: _table(name, {**variant, "keys": {**variant.get("keys", {}), **common}}, inherited_danger)
         for kind, variant in rest.pop("variants", {}).items()
     }
     if variants:
         tag = rest["variant"]
         keys = {tag: {"type": "choice", "choices": list(variants), "required": True, "doc": "Which kind the table is of."}, **keys}
-    return Table(name=name, **{**rest, "keys": _nodes(keys, below), "variants": variants, "array": entries is not None})
+    return Table(name=name, **{**rest, "keys": _nodes(keys, inherited_danger), "variants": variants, "array": entries is not None})

@@ -57,12 +57,12 @@ def _disk_cache(check: Check) -> Iterator[SettingProblem]:
 
 
 def _lock_times(check: Check) -> Iterator[SettingProblem]:
-    life, interval = check.value(_ETCD + ".shard_lock_lease_ttl_sec"), check.value(_ETCD + ".shard_lock_lease_check_interval")
-    if life is not None and interval is not None and seconds(interval) >= life:
+    ttl, interval = check.value(_ETCD + ".shard_lock_lease_ttl_sec"), check.value(_ETCD + ".shard_lock_lease_check_interval")
+    if ttl is not None and interval is not None and seconds(interval) >= ttl:
         yield SettingProblem(
             _at(_ETCD + ".shard_lock_lease_check_interval"),
             TOGETHER,
-            "%s.shard_lock_lease_check_interval is %s. It must be less than shard_lock_lease_ttl_sec (%d s)." % (_ETCD, interval, life),
+            "%s.shard_lock_lease_check_interval is %s. It must be less than shard_lock_lease_ttl_sec (%d s)." % (_ETCD, interval, ttl),
             "The default is 200ms.",
         )
 

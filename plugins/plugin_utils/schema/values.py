@@ -31,7 +31,7 @@ def _is_int(value: Any) -> bool:
     return isinstance(value, int) and not isinstance(value, bool)
 
 
-def _tries(parse: Callable[[Any], Any], value: Any) -> bool:
+def _can_parse(parse: Callable[[Any], Any], value: Any) -> bool:
     try:
         parse(value)
     except ValueError:
@@ -63,13 +63,13 @@ def _is_trace_filter(value: str) -> bool:
 _TEXTS: dict[str, tuple[Callable[[str], bool], str]] = {
     "text": (bool, "a text"),
     "duration": (
-        lambda value: _tries(seconds, value),
+        lambda value: _can_parse(seconds, value),
         "a duration such as 30s or 1h30m (units d h m s ms in this order)",
     ),
-    "ipv4": (lambda value: _tries(ipaddress.IPv4Address, value), "an IPv4 address (HoraeDB accepts neither names nor IPv6 here)"),
+    "ipv4": (lambda value: _can_parse(ipaddress.IPv4Address, value), "an IPv4 address (HoraeDB accepts neither names nor IPv6 here)"),
     "address": (_is_address, "a name or an IPv4 address without a port"),
     "meta_url": (_is_url, "exactly one http://host:port"),
-    "urls": (lambda value: all(_is_url(one.strip()) for one in value.split(",")), "URLs http://host:port with commas between them"),
+    "urls": (lambda value: all(_is_url(url.strip()) for url in value.split(",")), "URLs http://host:port with commas between them"),
     "trace_filter": (_is_trace_filter, "one of off, error, warn, info, debug, trace"),
     "root_path": (lambda value: value.startswith("/"), "a path that begins with /"),
 }
@@ -81,14 +81,14 @@ def wanted(key: Key) -> str:
         return "a text of one or more characters" if key.filled and key.type == "text" else _TEXTS[key.type][1]
     if key.type == "choice":
         return "one of %s%s" % (", ".join(key.choices), "" if key.any_case else " (case counts)")
-    words = {
+    descriptions = {
         "bool": "true or false",
         "float": "a number" + _range(key),
         "size": "a size: a number of bytes, or a text such as 64MiB (case counts)",
         "texts": "a list of one or more texts" if key.filled else "a list of texts",
         "u32s": "a list of whole numbers",
     }
-    return words.get(key.type) or "a whole number" + _range(key)
+    return descriptions.get(key.type) or "a whole number" + _range(key)
 
 
 def _bounds(key: Key) -> tuple[float, float]:
@@ -111,12 +111,12 @@ def fits(key: Key, value: Any) -> bool:
         return isinstance(value, str) and _TEXTS[key.type][0](value)
     low, high = _bounds(key)
     checks: dict[str, Callable[[Any], bool]] = {
-        "bool": lambda one: isinstance(one, bool),
-        "choice": lambda one: isinstance(one, str) and (one.lower() if key.any_case else one) in key.choices,
-        "size": lambda one: _tries(size, one),
-        "float": lambda one: (_is_int(one) or isinstance(one, float)) and low <= one <= high,
-        "texts": lambda one: _all(one, lambda item: isinstance(item, str) and bool(item.strip())) and (bool(one) or not key.filled),
-        "u32s": lambda one: _all(one, lambda item: _is_int(item) and 0 <= item <= _MOST["u32"]),
+        "bool": lambda candidate: isinstance(candidate, bool),
+        "choice": lambda candidate: isinstance(candidate, str) and (candidate.lower() if key.any_case else candidate) in key.choices,
+        "size": lambda candidate: _can_parse(size, candidate),
+        "float": lambda candidate: (_is_int(candidate) or isinstance(candidate, float)) and low <= candidate <= high,
+        "texts": lambda candidate: _all(candidate, lambda item: isinstance(item, str) and bool(item.strip())) and (bool(candidate) or not key.filled),
+        "u32s": lambda candidate: _all(candidate, lambda item: _is_int(item) and 0 <= item <= _MOST["u32"]),
     }
     check = checks.get(key.type)
     return _is_int(value) and low <= value <= high if check is None else check(value)
