@@ -36,19 +36,19 @@ class Record:
 
 def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
     """Apply the options of the module `firewall` and return its result. Raises FirewallFailed."""
-    host, last = changes.host, read_record(changes)
+    host, last_run = changes.host, read_record(changes)
     firewalls = [name for name, firewall in (("firewalld", firewalld), ("ufw", ufw)) if options["open_ports"] and firewall.is_active(host)]
     if not options["table"] and not firewalls:
         nftables.remove(changes)
         # Rules in a stopped firewall stay, because the cluster needs them when it starts again.
-        if last.firewalls:
-            write_record(changes, replace(last, listing=""))
+        if last_run.firewalls:
+            write_record(changes, replace(last_run, listing=""))
         else:
             remove_record(changes)
         return {"has_former_rules": False, "opens": False}
-    wanted = wanted_rules(options, last.ruleset)
-    ruleset = wanted.including(last.ruleset) if options["state"] == "extended" else wanted
-    is_same = ruleset == last.ruleset
+    new_rules = wanted_rules(options, last_run.ruleset)
+    ruleset = new_rules.including(last_run.ruleset) if options["state"] == "extended" else new_rules
+    is_same = ruleset == last_run.ruleset
     table = nftables.listing(host)
     if options["table"] and not table:
         refuse_to_cut_connections(host, ruleset)
@@ -56,10 +56,10 @@ def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
     if "ufw" in firewalls:
         ufw.install(changes, ruleset)
     if "firewalld" in firewalls:
-        firewalld.install(changes, ruleset, is_same and "firewalld" in last.firewalls)
+        firewalld.install(changes, ruleset, is_same and "firewalld" in last_run.firewalls)
     has_opened_others = bool(changes.steps)
     if options["table"]:
-        nftables.install(changes, ruleset, is_same and bool(table) and table == last.listing)
+        nftables.install(changes, ruleset, is_same and bool(table) and table == last_run.listing)
     else:
         nftables.remove(changes)
     if changes.steps and options["table"] and not changes.check_mode:
@@ -69,10 +69,10 @@ def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
     # Until the end of the run, it isn't certain that the other hosts admit this host's new addresses.
     former_own, own = (changes.read(OWN_ADDRESSES) or "").split(), sorted(options["own_addresses"])
     kept_own = former_own if former_own and options["state"] == "extended" else own
-    write_record(changes, Record(ruleset, table if options["table"] else "", sorted({*firewalls, *last.firewalls})), kept_own)
-    if has_opened_others and any(rule.public for rule in wanted.rules):
+    write_record(changes, Record(ruleset, table if options["table"] else "", sorted({*firewalls, *last_run.firewalls})), kept_own)
+    if has_opened_others and any(rule.public for rule in new_rules.rules):
         changes.warnings.append("%s was opened for the cluster's hosts only. To open it for clients, set horaedb_clients." % " and ".join(firewalls))
-    return {"has_former_rules": ruleset != wanted or (bool(own) and kept_own != own), "opens": has_opened_others or bool(last.listing and changes.steps)}
+    return {"has_former_rules": ruleset != new_rules or (bool(own) and kept_own != own), "opens": has_opened_others or bool(last_run.listing and changes.steps)}
 
 
 def remove_rules(changes: Changes) -> Dict[str, Any]:

@@ -62,6 +62,6 @@ class Changes:
         self.steps.append(" ".join(argv))
         if self.check_mode:
             return
-        ran = self.host.run(argv, limit=_LIMIT)
-        if ran.rc != 0:
-            raise FirewallFailed("`%s` failed with exit status %d: %s" % (" ".join(argv), ran.rc, ran.output))
+        result = self.host.run(argv, limit=_LIMIT)
+        if result.rc != 0:
+            raise FirewallFailed("`%s` failed with exit status %d: %s" % (" ".join(argv), result.rc, result.output))

@@ -34,9 +34,9 @@ def files(ruleset: Ruleset) -> Dict[str, str]:
 
 def install(changes: Changes, ruleset: Ruleset, is_loaded: bool) -> None:
     """is_loaded: the last run had the same rules and was complete."""
-    wanted = files(ruleset)
-    written = [changes.write(path, text) for path, text in wanted.items()]
-    removed = [changes.write(path, None) for path in _services(changes.host) if path not in wanted]
+    contents = files(ruleset)
+    written = [changes.write(path, text) for path, text in contents.items()]
+    removed = [changes.write(path, None) for path in _services(changes.host) if path not in contents]
     if any(written + removed) or not is_loaded:
         changes.run("firewall-cmd", "--reload")
 

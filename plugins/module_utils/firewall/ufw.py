@@ -37,17 +37,17 @@ def is_active(host: Host) -> bool:
 
 def install(changes: Changes, ruleset: Ruleset) -> None:
     """Add the new rules before the former ones are deleted, so that no connection is blocked in between."""
-    stored, wanted = _stored_rules(changes), _wanted_rules(ruleset)
-    if stored != wanted:
-        changes.diff.append({"before_header": "ufw", "after_header": "ufw", "before": _commands(stored), "after": _commands(wanted)})
+    stored, desired = _stored_rules(changes), _desired_rules(ruleset)
+    if stored != desired:
+        changes.diff.append({"before_header": "ufw", "after_header": "ufw", "before": _commands(stored), "after": _commands(desired)})
         if not changes.check_mode:
             # ufw can only delete a rule while its profile exists.
-            changes.store(PROFILES, _profiles(stored | wanted))
-    for rule in sorted(wanted - stored):
+            changes.store(PROFILES, _profiles(stored | desired))
+    for rule in sorted(desired - stored):
         changes.run(UFW, *rule.arguments)
-    for rule in sorted(stored - wanted):
+    for rule in sorted(stored - desired):
         changes.run(UFW, "delete", *rule.arguments)
-    changes.write(PROFILES, _profiles(wanted) or None)
+    changes.write(PROFILES, _profiles(desired) or None)
 
 
 def remove(changes: Changes) -> None:
@@ -57,7 +57,7 @@ def remove(changes: Changes) -> None:
         changes.write(PROFILES, None)
 
 
-def _wanted_rules(ruleset: Ruleset) -> Set[UfwRule]:
+def _desired_rules(ruleset: Ruleset) -> Set[UfwRule]:
     """Other ports get another profile, because ufw needs a reload for a changed profile."""
     rules = set()
     for rule in ruleset.rules:

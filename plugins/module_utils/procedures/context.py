@@ -130,9 +130,9 @@ class Context:
     def wait_until_healthy(self, timeout: Optional[float] = None, away: Sequence[str] = (), **conditions: Any) -> Observation:
         """Wait until the members agree on a leader and all shards are served. conditions: the fields of verify.Gate."""
         gate = verify.Gate(self.topology, dry=self.check_mode, away=(*self.away, *away), **conditions)
-        passed = verify.passed(gate, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
-        self.warnings += ["%s. Without --check, the run would wait for this" % note for note in passed.notes]
-        return passed.seen
+        result = verify.passed(gate, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
+        self.warnings += ["%s. Without --check, the run would wait for this" % note for note in result.notes]
+        return result.seen
 
     def _required(self, daemon: Optional[Value], description: str) -> Value:
         if daemon is None:
@@ -182,9 +182,9 @@ class Daemon:
         machine, definition = self._context.machine, "/etc/tmpfiles.d/%s.conf" % self.layout.name
         # A reinstalled host gets its directories together with this file.
         if machine.stat(definition) and self._context.may_change():
-            ran = machine.run(["systemd-tmpfiles", "--create", definition])
-            if ran.rc != 0:
-                raise ProcedureFailed("the directories in %s can't be created: %s. Check the disk." % (definition, ran.output), "disk.directories")
+            result = machine.run(["systemd-tmpfiles", "--create", definition])
+            if result.rc != 0:
+                raise ProcedureFailed("the directories in %s can't be created: %s. Check the disk." % (definition, result.output), "disk.directories")
 
     def check_start(self) -> None:
         """Refuse a used port or a full disk, without starting anything."""

@@ -80,8 +80,8 @@ def return_data_node(context: Context, data_changed: bool = False, renamed: bool
     if renamed and topology.static:
         restore_shards(context)  # before the downtime ends, so that the next run notices an interruption
     seconds = end_downtime(context)
-    has = "the shards " + ", ".join(map(str, shards)) if shards else "no shards yet"
-    context.messages.append("%s was out of service for %.0f s and has %s" % (context.host, seconds, has))
+    shard_text = "the shards " + ", ".join(map(str, shards)) if shards else "no shards yet"
+    context.messages.append("%s was out of service for %.0f s and has %s" % (context.host, seconds, shard_text))
 
 
 def check_cluster(context: Context, disk_lost: bool, with_member: bool) -> None:

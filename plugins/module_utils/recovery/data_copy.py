@@ -54,21 +54,21 @@ def refuse(paths: Sequence[str], folder: str, same_disk: bool = True) -> None:
             raise CopyRefused("%s doesn't exist. Mount its disk, or correct the directory in the inventory" % path)
         for link in _links(path):
             raise CopyRefused("%s is a link, so its target would be missing after a restore. Mount the target directory there instead (mount --bind)" % link)
-    if any(_below(folder, path) for path in paths):
+    if any(_is_below(folder, path) for path in paths):
         raise CopyRefused("%s is inside the directory to copy. Choose a directory on another disk or a network share" % folder)
-    above = folder
-    while not os.path.isdir(above):
-        above = os.path.dirname(above)
+    existing_dir = folder
+    while not os.path.isdir(existing_dir):
+        existing_dir = os.path.dirname(existing_dir)
     # An unmounted share looks like an empty directory on the system disk.
-    if not same_disk and os.stat(above).st_dev in {os.stat(path).st_dev for path in ("/", *paths)}:
+    if not same_disk and os.stat(existing_dir).st_dev in {os.stat(path).st_dev for path in ("/", *paths)}:
         raise CopyRefused(
             "%s is on the system disk or the data disk. Mount another disk or a network share there. To use this disk anyway, for example to move the "
             "copy away afterwards, add -e horaedb_data_backup_same_disk=true" % folder
         )
-    wanted, free = sum(_size(path) for path in paths), shutil.disk_usage(above).free
-    if free < wanted:
+    needed, free = sum(_size(path) for path in paths), shutil.disk_usage(existing_dir).free
+    if free < needed:
         raise CopyRefused(
-            "%s has %d MiB free, but the data may need %d MiB. Free some space there, or choose another directory" % (folder, free >> 20, wanted >> 20)
+            "%s has %d MiB free, but the data may need %d MiB. Free some space there, or choose another directory" % (folder, free >> 20, needed >> 20)
         )
 
 
@@ -126,12 +126,12 @@ def _save(paths: Sequence[str], folder: str, name: str, held: bool) -> Tuple[str
     if held and not all(os.path.isdir(os.path.join(path, HELD)) for path in paths):
         raise CopyRefused("%s has no saved state to archive. Run the same command again" % " and ".join(paths))
     os.makedirs(folder, mode=0o700, exist_ok=True)
-    suffix, compressor = next((one for one in COMPRESSORS if shutil.which(one[1][0])), COMPRESSORS[-1])
+    suffix, compressor = next((entry for entry in COMPRESSORS if shutil.which(entry[1][0])), COMPRESSORS[-1])
     archive = os.path.join(folder, name + suffix)
-    whence = [word for path in paths for word in ("--directory=" + (os.path.join(path, HELD) if held else "/"), path.lstrip("/"))]
+    path_arguments = [word for path in paths for word in ("--directory=" + (os.path.join(path, HELD) if held else "/"), path.lstrip("/"))]
     with replacing(archive) as out:
         # --dereference, because a data directory may be a link.
-        digest = _write([*TAR, "--create", "--dereference", "--file=-", *_left_out(paths), *whence], compressor, out, held)
+        digest = _write([*TAR, "--create", "--dereference", "--file=-", *_exclude_options(paths), *path_arguments], compressor, out, held)
     with replacing(archive + DIGEST) as out:
         out.write("".join(["%s  %s\n" % (digest, os.path.basename(archive)), *("%s%s\n" % (SAVED, path) for path in paths)]).encode())
     return archive, os.path.getsize(archive)
@@ -165,7 +165,7 @@ def verify(archive: str, paths: Sequence[str] = ()) -> Dict[str, str]:
 
 
 def _sources(archive: str, paths: Sequence[str]) -> Dict[str, str]:
-    """Map each data directory to its directory in the archive. One that moved since then gets the data of its former directory."""
+    """Map each data directory to its directory in the archive. A moved directory gets the data of its former directory."""
     saved = _saved(archive)
     moved, former = [path for path in paths if path not in saved], [path for path in saved if path not in paths]
     if len(moved) != len(former) or len(moved) > 1:
@@ -184,10 +184,10 @@ def _saved(archive: str) -> List[str]:
     if saved:
         return saved
     # Copies made by earlier releases have no list of directories. In a tar file, a directory comes before its files.
-    done = subprocess.run([*TAR, "--list", "--quoting-style=literal", "--file=" + archive], capture_output=True, check=False)
-    if done.returncode != 0:
-        raise CopyRefused("%s can't be read: %s" % (archive, _last(done.stderr)))
-    for name in done.stdout.decode(errors="replace").splitlines():
+    result = subprocess.run([*TAR, "--list", "--quoting-style=literal", "--file=" + archive], capture_output=True, check=False)
+    if result.returncode != 0:
+        raise CopyRefused("%s can't be read: %s" % (archive, _last(result.stderr)))
+    for name in result.stdout.decode(errors="replace").splitlines():
         if not saved or not ("/" + name).startswith(saved[-1] + "/"):
             saved.append("/" + name.rstrip("/"))
     return saved
@@ -200,17 +200,17 @@ def restore(archive: str, paths: Sequence[str], user: str, time: str) -> str:
     paths = _outermost(paths)
     for path in paths:
         _unpack(archive, sources[path], path, user)
-    aside = ""
+    old_dir = ""
     for path in paths:
-        aside = _put_aside(path, time) or aside
+        old_dir = _move_old_data(path, time) or old_dir
         staged = os.path.join(path, STAGED)
         for name in os.listdir(staged):
             os.rename(os.path.join(staged, name), os.path.join(path, name))
         os.rmdir(staged)
-    return aside
+    return old_dir
 
 
-def _left_out(paths: Sequence[str]) -> Iterator[str]:
+def _exclude_options(paths: Sequence[str]) -> Iterator[str]:
     """Exclude files of the file system and of this module, and data that a restore has replaced."""
     yield "--anchored"
     for path in paths:
@@ -220,15 +220,15 @@ def _left_out(paths: Sequence[str]) -> Iterator[str]:
 def _write(tar: List[str], compressor: Sequence[str], out: IO[bytes], held: bool) -> str:
     digest = hashlib.sha256()
     with tempfile.TemporaryFile() as errors:
-        reading, writing = os.pipe()
-        packer = subprocess.Popen(tar, stdout=writing, stderr=errors)
-        os.close(writing)
-        with subprocess.Popen(compressor, stdin=reading, stdout=subprocess.PIPE, stderr=errors) as squeezer:
-            os.close(reading)
-            for piece in _pieces(squeezer.stdout) if squeezer.stdout else ():
+        read_end, write_end = os.pipe()
+        tar_process = subprocess.Popen(tar, stdout=write_end, stderr=errors)
+        os.close(write_end)
+        with subprocess.Popen(compressor, stdin=read_end, stdout=subprocess.PIPE, stderr=errors) as compressor_process:
+            os.close(read_end)
+            for piece in _pieces(compressor_process.stdout) if compressor_process.stdout else ():
                 digest.update(piece)
                 out.write(piece)
-        codes = (packer.wait(), squeezer.returncode)
+        codes = (tar_process.wait(), compressor_process.returncode)
         # tar returns 1 if a file changed while it was read. For a kept file that is harmless: only its times change when HoraeDB deletes its own link.
         if codes != (0, 0) and not (held and codes == (1, 0)):
             errors.seek(0)
@@ -240,12 +240,12 @@ def _unpack(archive: str, source: str, path: str, user: str) -> None:
     staged = os.path.join(path, STAGED)
     shutil.rmtree(staged, ignore_errors=True)
     os.makedirs(staged, mode=0o700)
-    inside = source.strip("/")
-    command = [*TAR, "--extract", "--file=" + archive, "--directory=" + staged, "--strip-components=%d" % len(inside.split("/")), inside]
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-    if done.returncode != 0:
+    archived_dir = source.strip("/")
+    command = [*TAR, "--extract", "--file=" + archive, "--directory=" + staged, "--strip-components=%d" % len(archived_dir.split("/")), archived_dir]
+    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    if result.returncode != 0:
         shutil.rmtree(staged, ignore_errors=True)
-        raise CopyRefused("%s can't be unpacked for %s: %s" % (archive, path, _last(done.stdout)))
+        raise CopyRefused("%s can't be unpacked for %s: %s" % (archive, path, _last(result.stdout)))
     owner = pwd.getpwnam(user)
     for parent, folders, files in os.walk(staged):
         for name in (*folders, *files):
@@ -267,46 +267,46 @@ def files(path: str) -> Iterator[Tuple[str, str]]:
             continue
         for parent, _folders, names in os.walk(top):
             for name in names:
-                found = os.path.join(parent, name)
-                yield os.path.relpath(found, path), found
+                file = os.path.join(parent, name)
+                yield os.path.relpath(file, path), file
 
 
-def _put_aside(path: str, time: str) -> str:
+def _move_old_data(path: str, time: str) -> str:
     old = entries(path)
-    aside = os.path.join(path, REPLACED + time)
+    old_dir = os.path.join(path, REPLACED + time)
     if old:
-        os.makedirs(aside, mode=0o700, exist_ok=True)
+        os.makedirs(old_dir, mode=0o700, exist_ok=True)
     for name in old:
-        os.rename(os.path.join(path, name), os.path.join(aside, name))
-    return aside if old else ""
+        os.rename(os.path.join(path, name), os.path.join(old_dir, name))
+    return old_dir if old else ""
 
 
 def _links(path: str) -> Iterator[str]:
     for entry in entries(path):
         top = os.path.join(path, entry)
-        inside = (os.path.join(parent, name) for parent, folders, names in os.walk(top) for name in (*folders, *names))
-        yield from filter(os.path.islink, (top, *inside))
+        descendants = (os.path.join(parent, name) for parent, folders, names in os.walk(top) for name in (*folders, *names))
+        yield from filter(os.path.islink, (top, *descendants))
 
 
 def _outermost(paths: Sequence[str]) -> List[str]:
     """Return each directory once, without those inside another one."""
-    whole: Dict[str, str] = {}
+    by_real_path: Dict[str, str] = {}
     for path in paths:
-        whole.setdefault(os.path.realpath(path), os.path.normpath(path))
-    return sorted(path for real, path in whole.items() if not any(other != real and _below(real, other) for other in whole))
+        by_real_path.setdefault(os.path.realpath(path), os.path.normpath(path))
+    return sorted(path for real, path in by_real_path.items() if not any(other != real and _is_below(real, other) for other in by_real_path))
 
 
-def _below(path: str, parent: str) -> bool:
+def _is_below(path: str, parent: str) -> bool:
     return os.path.commonpath([os.path.realpath(path), os.path.realpath(parent)]) == os.path.realpath(parent)
 
 
 def _size(path: str) -> int:
-    found = 0
+    total = 0
     for _name, file in files(path):
         # HoraeDB may delete a file in the meantime.
         with contextlib.suppress(FileNotFoundError):
-            found += os.lstat(file).st_blocks * 512
-    return found
+            total += os.lstat(file).st_blocks * 512
+    return total
 
 
 def _pieces(stream: IO[bytes]) -> Iterator[bytes]:

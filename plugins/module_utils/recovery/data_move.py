@@ -27,7 +27,7 @@ _DIFFERS = "%s differs from %s after copying. Check the disk's health and run th
 
 
 class MoveRefused(Failure):
-    """The data can't be moved and stay in their old place. The text contains the reason and the remedy."""
+    """The data can't be moved and stays in its old place. The text contains the reason and the remedy."""
 
     kind = "move.refused"
 
@@ -38,19 +38,19 @@ def refuse(moves: Sequence[Tuple[str, str]]) -> None:
     for source, target in moves:
         if targets.count(os.path.realpath(target)) > 1:
             raise MoveRefused("%s is the target of several directories. Choose a different target for each" % target)
-        inside = os.path.commonpath([os.path.realpath(source), os.path.realpath(target)])
-        if inside in (os.path.realpath(source), os.path.realpath(target)):
+        common = os.path.commonpath([os.path.realpath(source), os.path.realpath(target)])
+        if common in (os.path.realpath(source), os.path.realpath(target)):
             raise MoveRefused("%s and %s overlap. Choose a target outside the source directory" % (source, target))
         if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and not _same(source, target):
             raise MoveRefused("%s isn't empty. Choose another directory, or empty this one if its files aren't needed" % target)
-        above = target
-        while not os.path.isdir(above):
-            above = os.path.dirname(above)
+        existing_dir = target
+        while not os.path.isdir(existing_dir):
+            existing_dir = os.path.dirname(existing_dir)
         # Files from an interrupted run are complete copies or will be deleted, so their size counts as free.
-        wanted, free = _size(source), shutil.disk_usage(above).free + _size(target)
-        if free < wanted:
+        needed, free = _size(source), shutil.disk_usage(existing_dir).free + _size(target)
+        if free < needed:
             raise MoveRefused(
-                "%s has %d MiB free, but the data needs %d MiB. Free some space there, or choose another directory" % (above, free >> 20, wanted >> 20)
+                "%s has %d MiB free, but the data needs %d MiB. Free some space there, or choose another directory" % (existing_dir, free >> 20, needed >> 20)
             )
 
 
@@ -66,8 +66,8 @@ def copy_ahead(moves: Sequence[Tuple[str, str]]) -> bool:
 
 def move(moves: Sequence[Tuple[str, str]]) -> bool:
     """Copy the data of the stopped daemon. Return True if anything had to be copied. Safe to repeat after an interruption."""
-    left = _left(moves)
-    for source, target in left:
+    pending = _left(moves)
+    for source, target in pending:
         _begin(target)
         _remove_unfinished(source, target)
         _copy_finished(source, target)
@@ -75,14 +75,14 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
         # --update skips the files that are already there.
         copy = ["cp", "--archive", "--reflink=auto", "--update", "--target-directory=" + target, *names]
         for command in ([copy] if names else []) + [["sync", "--file-system", target]]:
-            done = subprocess.run(command, capture_output=True, text=True, check=False)
-            if done.returncode != 0:
-                raise MoveRefused("%s can't be copied to %s: %s" % (source, target, done.stderr.strip()[-300:]))
+            result = subprocess.run(command, capture_output=True, text=True, check=False)
+            if result.returncode != 0:
+                raise MoveRefused("%s can't be copied to %s: %s" % (source, target, result.stderr.strip()[-300:]))
         if not _same(source, target):
             raise MoveRefused(_DIFFERS % (target, source))
         shutil.copystat(source, target)
         os.unlink(os.path.join(target, FILLING))
-    return bool(left)
+    return bool(pending)
 
 
 def _left(moves: Sequence[Tuple[str, str]]) -> List[Tuple[str, str]]:
@@ -98,7 +98,7 @@ def _begin(target: str) -> None:
 def _remove_unfinished(source: str, target: str) -> None:
     """Delete the files of an interrupted run, except complete copies of files that still exist."""
     for name, file in list(files(target)):
-        if name != FILLING and not (name.endswith(FINISHED) and _compared(file, os.path.join(source, name))):
+        if name != FILLING and not (name.endswith(FINISHED) and _is_verified_copy(file, os.path.join(source, name))):
             os.unlink(file)
     for entry in entries(target):
         for parent, _folders, _names in os.walk(os.path.join(target, entry), topdown=False):
@@ -110,7 +110,7 @@ def _copy_finished(source: str, target: str) -> bool:
     copied = False
     for name, file in files(source):
         copy = os.path.join(target, name)
-        if name.endswith(FINISHED) and not _compared(copy, file):
+        if name.endswith(FINISHED) and not _is_verified_copy(copy, file):
             # A running daemon deletes a file after merging it into another one.
             with contextlib.suppress(FileNotFoundError):
                 _copy(file, copy)
@@ -124,17 +124,17 @@ def _copy(file: str, copy: str) -> None:
         digest = sha256_of_stream(stream, out.write)
     if sha256_of(copy) != digest:
         raise MoveRefused(_DIFFERS % (copy, file))
-    # Last, because a copy with the right time counts as compared (_compared).
+    # Last, because a copy with the right time counts as verified (_is_verified_copy).
     shutil.copystat(file, copy)
 
 
-def _compared(copy: str, file: str) -> bool:
+def _is_verified_copy(copy: str, file: str) -> bool:
     """Return True if _copy() has copied and compared the file."""
     try:
-        made, seen = os.stat(copy), os.stat(file)
+        copy_stat, source_stat = os.stat(copy), os.stat(file)
     except FileNotFoundError:
         return False
-    return (made.st_size, made.st_mtime_ns) == (seen.st_size, seen.st_mtime_ns)
+    return (copy_stat.st_size, copy_stat.st_mtime_ns) == (source_stat.st_size, source_stat.st_mtime_ns)
 
 
 def unused(moves: Sequence[Tuple[str, str]], paths: Sequence[str]) -> List[str]:
@@ -143,34 +143,37 @@ def unused(moves: Sequence[Tuple[str, str]], paths: Sequence[str]) -> List[str]:
 
 
 def give(paths: Sequence[str], user: str) -> bool:
-    """Give all files to `user`. Return True if a file had another owner."""
+    """Make `user` own all files. Return True if a file had another owner."""
     owner = pwd.getpwnam(user)
     changed = False
     # A missing directory is created at the daemon's next start.
     for path in filter(os.path.lexists, paths):
-        for one in [path, *(os.path.join(parent, name) for parent, folders, names in os.walk(path) for name in (*folders, *names))]:
-            seen = os.lstat(one)
-            if (seen.st_uid, seen.st_gid) != (owner.pw_uid, owner.pw_gid):
-                os.lchown(one, owner.pw_uid, owner.pw_gid)
+        for entry in [path, *(os.path.join(parent, name) for parent, folders, names in os.walk(path) for name in (*folders, *names))]:
+            stat = os.lstat(entry)
+            if (stat.st_uid, stat.st_gid) != (owner.pw_uid, owner.pw_gid):
+                os.lchown(entry, owner.pw_uid, owner.pw_gid)
                 changed = True
     return changed
 
 
 def _size(path: str) -> int:
-    found = 0
+    total = 0
     for _name, file in files(path):
         # A running daemon may delete a file in the meantime.
         with contextlib.suppress(FileNotFoundError):
-            found += os.lstat(file).st_size
-    return found
+            total += os.lstat(file).st_size
+    return total
 
 
 def _same(source: str, target: str) -> bool:
     """Compare names and sizes first, then the digests of all files that _copy() hasn't compared."""
-    mine, theirs = ({name: file for name, file in files(path) if name != FILLING} for path in (source, target))
-    if set(mine) != set(theirs) or any(os.path.getsize(mine[name]) != os.path.getsize(theirs[name]) for name in mine):
+    source_files, target_files = ({name: file for name, file in files(path) if name != FILLING} for path in (source, target))
+    if set(source_files) != set(target_files) or any(os.path.getsize(source_files[name]) != os.path.getsize(target_files[name]) for name in source_files):
         return False
-    return all((name.endswith(FINISHED) and _compared(theirs[name], mine[name])) or _content(mine[name]) == _content(theirs[name]) for name in mine)
+    return all(
+        (name.endswith(FINISHED) and _is_verified_copy(target_files[name], source_files[name])) or _content(source_files[name]) == _content(target_files[name])
+        for name in source_files
+    )
 
 
 def _content(file: str) -> str:

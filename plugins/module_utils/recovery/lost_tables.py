@@ -34,20 +34,20 @@ class NodeTables:
     def __init__(self, topology: Topology, host: str, timeout: float) -> None:
         node = topology.node(host)
         if node is None:
-            raise ValueError("host %s has no data node; they are on %s" % (host, ", ".join(one.host for one in topology.nodes)))
+            raise ValueError("host %s has no data node; they are on %s" % (host, ", ".join(other.host for other in topology.nodes)))
         if not topology.static:
             raise TablesUnknown("in dynamic topology a data node's disk has no tables. Add another host to the group horaedb and run horaedb.cluster.site")
-        seen = settled(topology, timeout, SETTLE)
-        leader = topology.member(seen.leader or "")
-        if leader is None or seen.cluster is None or seen.cluster.record is None:
+        observation = settled(topology, timeout, SETTLE)
+        leader = topology.member(observation.leader or "")
+        if leader is None or observation.cluster is None or observation.cluster.record is None:
             raise TablesUnknown("HoraeMeta has no leader or no assignment record. Run horaedb.cluster.status, then horaedb.cluster.repair")
         self._cluster = topology.cluster
         self._leader = HoraeMeta(leader.api, Client(timeout))
-        self.shards = tuple(sorted(shard for shard, where in seen.cluster.record.shards.items() if where == node.name))
+        self.shards = tuple(sorted(shard for shard, node_name in observation.cluster.record.shards.items() if node_name == node.name))
 
     def names(self) -> Tuple[str, ...]:
-        found = self._leader.tables(self._cluster, self.shards) if self.shards else {}
-        return tuple(sorted(table.name for shard in self.shards for table in found.get(shard, ())))
+        tables = self._leader.tables(self._cluster, self.shards) if self.shards else {}
+        return tuple(sorted(table.name for shard in self.shards for table in tables.get(shard, ())))
 
     def forget(self) -> Tuple[str, ...]:
         """Delete the tables' metadata, which is all that is left of them. Return their names."""

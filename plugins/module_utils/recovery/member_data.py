@@ -78,15 +78,15 @@ class RestoredMember:
 def sources(data_dir: str, snapshot_dir: str, program: str, run: RunCommand) -> Tuple[List[MetadataSource], List[str]]:
     """Return this host's sources, newest revision first, and a message for each unreadable one, for example on a failing disk."""
     _etcdctl([program, "version"], run)
-    found, unreadable = [], []
+    readable, unreadable = [], []
     places = [("database", data_dir, path) for path in _databases(data_dir)[:1]]
     places += [("snapshot", snapshot_dir, path) for path in _snapshots(snapshot_dir)[:SNAPSHOTS]]
     for kind, folder, path in places:
         try:
-            found.append(_read(path, kind, folder, program, run))
+            readable.append(_read(path, kind, folder, program, run))
         except (OSError, UnfitSource) as error:
             unreadable.append("%s can't be restored from: %s" % (path, error))
-    return sorted(found, key=lambda source: (source.revision, source.kind == "database"), reverse=True), unreadable
+    return sorted(readable, key=lambda source: (source.revision, source.kind == "database"), reverse=True), unreadable
 
 
 def refuse_a_quorum(etcd: Etcd, host: str) -> None:
@@ -117,8 +117,8 @@ def stage(data_dir: str, source: str, nodes: Sequence[str], member: RestoredMemb
     nodes: names of the cluster's data nodes. The metadata must contain at least one, and all of them in static topology.
     """
     refuse_mounts(data_dir)
-    whole = is_snapshot(source)
-    unknown = [name for name in nodes if not _mentions(source, [name])]
+    has_digest = is_snapshot(source)
+    unknown = [name for name in nodes if not _contains_any(source, [name])]
     if unknown and len(unknown) == len(nodes):
         raise UnfitSource(
             "%s contains none of the data nodes %s: it belongs to another cluster, or is older than the first data node. Choose another source"
@@ -137,7 +137,7 @@ def stage(data_dir: str, source: str, nodes: Sequence[str], member: RestoredMemb
     command += ["--data-dir", os.path.join(staged, "etcd"), "--wal-dir", os.path.join(staged, "wal")]
     try:
         # A member's own database has no digest at its end.
-        _etcdctl(command + ([] if whole else ["--skip-hash-check"]), run)
+        _etcdctl(command + ([] if has_digest else ["--skip-hash-check"]), run)
     except UnfitSource:
         shutil.rmtree(staged, ignore_errors=True)
         raise
@@ -150,26 +150,26 @@ def switch(data_dir: str, user: str, replaced: str) -> str:
     """
     owner = pwd.getpwnam(user)
     staged = os.path.join(data_dir, STAGED)
-    for path in (data_dir, staged, *_below(staged)):
+    for path in (data_dir, staged, *_paths_below(staged)):
         os.chown(path, owner.pw_uid, owner.pw_gid)
-    aside = put_aside(data_dir, replaced)
+    old_dir = put_aside(data_dir, replaced)
     with open(os.path.join(data_dir, UNFINISHED), "w", encoding="utf-8"):
         pass
     for part in PARTS:
         os.rename(os.path.join(staged, part), os.path.join(data_dir, part))
     os.rmdir(staged)
-    return aside
+    return old_dir
 
 
 def put_aside(data_dir: str, replaced: str) -> str:
     """Rename the directories of a stopped member. Return their new path, or "" if there were none."""
     old = [part for part in PARTS if os.path.exists(os.path.join(data_dir, part))]
-    aside = os.path.join(data_dir, REPLACED + replaced)
+    old_dir = os.path.join(data_dir, REPLACED + replaced)
     if old:
-        os.makedirs(aside, mode=0o700, exist_ok=True)
+        os.makedirs(old_dir, mode=0o700, exist_ok=True)
     for part in old:
-        os.rename(os.path.join(data_dir, part), os.path.join(aside, part))
-    return aside if old else ""
+        os.rename(os.path.join(data_dir, part), os.path.join(old_dir, part))
+    return old_dir if old else ""
 
 
 def is_snapshot(path: str) -> bool:
@@ -179,10 +179,10 @@ def is_snapshot(path: str) -> bool:
         return False
     digest = hashlib.sha256()
     with open(path, "rb") as stream:
-        left = size - DIGEST
-        while left > 0:
-            piece = stream.read(min(1 << 20, left))
-            left -= len(piece)
+        remaining = size - DIGEST
+        while remaining > 0:
+            piece = stream.read(min(1 << 20, remaining))
+            remaining -= len(piece)
             digest.update(piece)
         if size % PAGE != DIGEST or stream.read() != digest.digest():
             raise UnfitSource("%s (%d bytes) isn't a complete etcd snapshot: its checksum is wrong. Choose another source" % (path, size))
@@ -192,8 +192,8 @@ def is_snapshot(path: str) -> bool:
 def _databases(data_dir: str) -> List[str]:
     """Return the database in use and those that a restore replaced, newest first. After an interrupted restore there may be no other."""
     names = os.listdir(data_dir) if os.path.isdir(data_dir) else []
-    aside = sorted((name for name in names if name.startswith(REPLACED)), reverse=True)
-    paths = [os.path.join(data_dir, place, DATABASE) for place in ("etcd", *(os.path.join(name, "etcd") for name in aside))]
+    old_dirs = sorted((name for name in names if name.startswith(REPLACED)), reverse=True)
+    paths = [os.path.join(data_dir, place, DATABASE) for place in ("etcd", *(os.path.join(name, "etcd") for name in old_dirs))]
     return [path for path in paths if os.path.isfile(path)]
 
 
@@ -233,14 +233,14 @@ def _etcdctl(command: List[str], run: RunCommand) -> str:
     return out
 
 
-def _mentions(path: str, names: Sequence[str]) -> bool:
+def _contains_any(path: str, names: Sequence[str]) -> bool:
     """Search the file for the names. etcd stores each value in one piece, and HoraeMeta writes names as text."""
     if not os.path.getsize(path):
         return False
-    with open(path, "rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as held:
-        return any(held.find(name.encode()) >= 0 for name in names)
+    with open(path, "rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:
+        return any(content.find(name.encode()) >= 0 for name in names)
 
 
-def _below(folder: str) -> Iterator[str]:
+def _paths_below(folder: str) -> Iterator[str]:
     for parent, folders, files in os.walk(folder):
         yield from (os.path.join(parent, name) for name in (*folders, *files))

@@ -61,7 +61,7 @@ class TableAgreement:
     def __init__(self, topology: Topology, host: str, log: str, timeout: float) -> None:
         node = topology.node(host)
         if node is None:
-            raise ValueError("host %s has no data node; they are on %s" % (host, ", ".join(one.host for one in topology.nodes)))
+            raise ValueError("host %s has no data node; they are on %s" % (host, ", ".join(other.host for other in topology.nodes)))
         self._topology = topology
         self._node = node
         self._log = log
@@ -114,11 +114,11 @@ class TableAgreement:
         old = [table for shard, entries in tables.items() if shard not in stuck for table in entries if started and table.created < started.timestamp()]
         return UnopenedTables(missing, tuple(mapped), sum(map(len, tables.values())), bool(stuck), bool(old))
 
-    def forget(self, found: UnopenedTables) -> None:
+    def forget(self, unopened: UnopenedTables) -> None:
         """Delete the metadata of the missing tables. Compare their ids, because another table may have the same name now."""
         leader = self._leader()
-        for table in found.missing:
-            if any(table in entries for entries in self._listed(found.mapped).values()):
+        for table in unopened.missing:
+            if any(table in entries for entries in self._listed(unopened.mapped).values()):
                 try:
                     leader.delete_table(self._topology.cluster, table.name)
                 except BadAnswer as error:
@@ -126,8 +126,8 @@ class TableAgreement:
                         raise
 
     def _listed(self, shards: Sequence[int]) -> Dict[int, Tuple[TableEntry, ...]]:
-        found = self._leader().tables(self._topology.cluster, shards) if shards else {}
-        return {shard: entries for shard, entries in found.items() if shard in shards}
+        tables = self._leader().tables(self._topology.cluster, shards) if shards else {}
+        return {shard: entries for shard, entries in tables.items() if shard in shards}
 
     def _leader(self) -> HoraeMeta:
         leader = self._topology.member(settled(self._topology, self._timeout, SETTLE).leader or "")
@@ -138,7 +138,7 @@ class TableAgreement:
 
 def refused_tables(log: str) -> Set[Tuple[int, int]]:
     """Return (table id, shard id) of the tables that the current process has repeatedly failed to open."""
-    tries = Counter(REFUSED.findall(_of_this_process(log)))
+    tries = Counter(REFUSED.findall(_current_process_log(log)))
     return {(int(table), int(shard)) for (table, shard), times in tries.items() if times >= TRIES}
 
 
@@ -146,7 +146,7 @@ def opened_before(log: str, moment: datetime) -> bool:
     """Return True if the current process opened a shard before `moment` (this host's clock). It may then know other tables than HoraeMeta."""
     if START not in _end(log):
         return True
-    first = OPENED.search(_of_this_process(log))
+    first = OPENED.search(_current_process_log(log))
     return first is not None and _time(first) < moment
 
 
@@ -154,15 +154,15 @@ def process_start(log: str) -> Optional[datetime]:
     """Return the time of the current process's first log line, or None if the log no longer contains it."""
     if START not in _end(log):
         return None
-    first = TIME.search(_of_this_process(log))
+    first = TIME.search(_current_process_log(log))
     return _time(first) if first else None
 
 
-def _time(found: Match[str]) -> datetime:
-    return datetime.strptime(found.group(1), "%Y-%m-%d %H:%M:%S")
+def _time(match: Match[str]) -> datetime:
+    return datetime.strptime(match.group(1), "%Y-%m-%d %H:%M:%S")
 
 
-def _of_this_process(log: str) -> str:
+def _current_process_log(log: str) -> str:
     """Return the log of the current process, or its end if it is longer than TAIL."""
     return _end(log).rpartition(START)[2]
 

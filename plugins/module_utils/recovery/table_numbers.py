@@ -26,17 +26,17 @@ def skip(topology: Topology, data_dir: str, timeout: float) -> bool:
 
     Call this before clients can create tables, because the leader reads the first free id with its first new table. Raises CallFailed.
     """
-    mark = os.path.join(data_dir, UNFINISHED)
-    if not unfinished(data_dir) or os.path.getsize(mark) > 0:
+    marker = os.path.join(data_dir, UNFINISHED)
+    if not unfinished(data_dir) or os.path.getsize(marker) > 0:
         return False
     key = "%s/%s/TableID" % (topology.members[0].root_path, topology.cluster)
 
-    def raised(value: Optional[str]) -> Optional[str]:
+    def advance(value: Optional[str]) -> Optional[str]:
         # The key is missing if there was never a table.
         return str(int(value) + SKIPPED) if value else None
 
-    through_any(topology, timeout, lambda etcd: etcd.change(key, raised), Patience())
-    with open(mark, "w", encoding="utf-8") as stream:
+    through_any(topology, timeout, lambda etcd: etcd.change(key, advance), Patience())
+    with open(marker, "w", encoding="utf-8") as stream:
         stream.write("new tables get other numbers; data nodes may not know the same tables yet\n")
     return True
 

@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Find the former data nodes of forgotten shards without an assignment record: from the nodes' reports and the files on their disks.
 
-The local WAL has two logs, `wal` and `manifest`, each with one directory for a shard, named by its number. The real one's
+The local WAL has two logs, `wal` and `manifest`, each with one directory for a shard, named by its number. In HoraeDB these
 directories have files `seg_<n>` of a fixed length: a header, then records, then zeros. HoraeDB creates one for every shard
 that it opens, so an empty segment proves nothing. (Layout of the directories and segments: from the sources of
 apache/horaedb, src/wal/src/local_storage_impl, not measured.)
@@ -63,7 +63,7 @@ class DiskUnreadable(Failure):
 def on_disk(folder: str) -> Dict[int, List[str]]:
     """Return shard -> directories below the WAL's `folder` that contain its data. Raises DiskEmpty or DiskUnreadable."""
     try:
-        return _of_logs(folder)
+        return _scan_logs(folder)
     except OSError as error:
         # A file that disappears during the scan doesn't mean that the disk is new.
         if isinstance(error, FileNotFoundError) and error.filename == folder:
@@ -71,8 +71,8 @@ def on_disk(folder: str) -> Dict[int, List[str]]:
         raise DiskUnreadable("the data directory can't be read: %s: %s" % (error.filename, error.strerror)) from error
 
 
-def _of_logs(folder: str) -> Dict[int, List[str]]:
-    found: Dict[int, List[str]] = {}
+def _scan_logs(folder: str) -> Dict[int, List[str]]:
+    directories: Dict[int, List[str]] = {}
     for log in LOGS:
         parent = os.path.join(folder, log)
         for name in sorted(os.listdir(parent)) if log in os.listdir(folder) else ():
@@ -80,14 +80,14 @@ def _of_logs(folder: str) -> Dict[int, List[str]]:
             # Not str.isdigit(), which accepts other scripts' digits. HoraeDB writes no leading zeros.
             numbered = re.match(r"(0|[1-9][0-9]*)$", name) and stat.S_ISDIR(os.stat(path).st_mode)
             if numbered and any(_has_data(os.path.join(path, entry)) for entry in os.listdir(path)):
-                found.setdefault(int(name), []).append(path)
-    return found
+                directories.setdefault(int(name), []).append(path)
+    return directories
 
 
 def _has_data(path: str) -> bool:
     """Return True if the file contains data of a shard. Don't use os.path here: it reports unreadable files as missing."""
-    found = os.stat(path)
-    if not stat.S_ISREG(found.st_mode) or not found.st_size:
+    file_stat = os.stat(path)
+    if not stat.S_ISREG(file_stat.st_mode) or not file_stat.st_size:
         return False
     segment = SEGMENT.match(os.path.basename(path))
     if segment is None or int(segment.group(1)):
@@ -98,42 +98,42 @@ def _has_data(path: str) -> bool:
         return any(stream.read(RECORD))
 
 
-def tables(topology: Topology, seen: Observation, shards: Sequence[int], timeout: float) -> Dict[int, int]:
+def tables(topology: Topology, observation: Observation, shards: Sequence[int], timeout: float) -> Dict[int, int]:
     """Return shard -> number of its tables in HoraeMeta. Raises http.CallFailed."""
-    leader = topology.member(seen.leader or "")
+    leader = topology.member(observation.leader or "")
     if leader is None:
         return {}
-    found = HoraeMeta(leader.api, Client(timeout)).tables(topology.cluster, shards)
-    return {shard: len(found[shard]) for shard in shards if shard in found}
+    shard_tables = HoraeMeta(leader.api, Client(timeout)).tables(topology.cluster, shards)
+    return {shard: len(shard_tables[shard]) for shard in shards if shard in shard_tables}
 
 
 def propose(
-    topology: Topology, seen: Observation, shards: Sequence[int], evidence: Evidence, known: Optional[Mapping[int, int]] = None
+    topology: Topology, observation: Observation, shards: Sequence[int], evidence: Evidence, table_counts: Optional[Mapping[int, int]] = None
 ) -> Proposal:
-    """Propose a data node for each lost shard. known: shard -> number of its tables; a shard without tables can go to any node.
+    """Propose a data node for each lost shard. table_counts: shard -> number of its tables; a shard without tables can go to any node.
 
     The proposal is only sure if every data node was checked, each shard was found on exactly one of them, and the files of the
     mapped shards are on their nodes. Otherwise shards have moved before, and some files may be outdated.
     """
-    return _Proposing(topology, seen, evidence, known or {}).propose(shards)
+    return _Proposing(topology, observation, evidence, table_counts or {}).propose(shards)
 
 
-def misplaced(given: Mapping[int, str], evidence: Evidence) -> Tuple[str, ...]:
-    """Return a message for each shard that the operator assigns to a node without its files, while another node has them. given: shard -> inventory host."""
-    found = []
-    for shard, host in sorted(given.items()):
-        others = [one for one, numbers in sorted(evidence.items()) if shard in map(int, numbers)]
+def misplaced(assignment: Mapping[int, str], evidence: Evidence) -> Tuple[str, ...]:
+    """Return a message for each shard that is assigned to a node without its files, while another node has them. assignment: shard -> inventory host."""
+    messages = []
+    for shard, host in sorted(assignment.items()):
+        others = [other for other, numbers in sorted(evidence.items()) if shard in map(int, numbers)]
         if others and host in evidence and host not in others:
-            where = (shard, ", ".join(others), host)
-            found.append("the files of shard %d are on %s, but horaedb_assignment_file assigns it to %s. Correct the file" % where)
-    return tuple(found)
+            details = (shard, ", ".join(others), host)
+            messages.append("the files of shard %d are on %s, but horaedb_assignment_file assigns it to %s. Correct the file" % details)
+    return tuple(messages)
 
 
 class _Proposing:
-    def __init__(self, topology: Topology, seen: Observation, evidence: Evidence, known: Mapping[int, int]) -> None:
+    def __init__(self, topology: Topology, observation: Observation, evidence: Evidence, table_counts: Mapping[int, int]) -> None:
         self._topology = topology
-        self._seen = seen
-        self._known = known
+        self._seen = observation
+        self._known = table_counts
         self._found: Dict[int, List[str]] = {}
         for host, numbers in sorted(evidence.items()):
             for number in numbers:
@@ -145,8 +145,8 @@ class _Proposing:
 
     def propose(self, shards: Sequence[int]) -> Proposal:
         by_disk = [shard for shard in shards if not self._by_word(shard)]
-        unfound = [shard for shard in by_disk if not self._by_disk(shard)]
-        for shard in unfound:
+        without_files = [shard for shard in by_disk if not self._by_disk(shard)]
+        for shard in without_files:
             self._without_data(shard)
         if by_disk:
             self._doubts += self._incomplete()

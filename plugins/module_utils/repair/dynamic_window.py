@@ -48,11 +48,11 @@ class Reign:
 class DynamicWindow:
     """The window. `reign`: the leader when it was opened, None if unknown. `notes`: receives additional actions.
 
-    `seen`: an earlier state of the cluster. It has the batch size, which must be set together with the type and which a hung leader doesn't return.
+    `observation`: an earlier cluster state. It has the batch size, which must be set together with the type and which a hung leader doesn't return.
     """
 
     def __init__(
-        self, topology: Topology, reign: Optional[Reign], notes: List[str], timeout: float, clock: Clock, seen: Optional[Observation] = None
+        self, topology: Topology, reign: Optional[Reign], notes: List[str], timeout: float, clock: Clock, observation: Optional[Observation] = None
     ) -> None:
         self._topology = topology
         self._reign = reign
@@ -61,20 +61,20 @@ class DynamicWindow:
         self._clock = clock
         self._asked = False
         self._seen = Observation((), ())
-        entry = seen.cluster.entry if seen and seen.cluster else None
+        entry = observation.cluster.entry if observation and observation.cluster else None
         self._batch: Optional[int] = entry.batch_size if entry else None
         self._cure = Cure(topology, timeout)
 
-    def open(self, seen: Observation) -> None:
+    def open(self, observation: Observation) -> None:
         """Set the type to dynamic. Raises CallFailed, although the change may have taken effect."""
-        self._put(seen, "dynamic")
+        self._put(observation, "dynamic")
 
-    def broken(self, seen: Observation) -> bool:
+    def broken(self, observation: Observation) -> bool:
         """Return True if there was an election since the window was opened. Raises CallFailed."""
-        return reign_of(self._topology, seen, self._timeout) != self._reign
+        return reign_of(self._topology, observation, self._timeout) != self._reign
 
-    def moves_shards(self, seen: Observation) -> Optional[bool]:
-        return schedules_dynamically(self._topology, seen, self._timeout)
+    def moves_shards(self, observation: Observation) -> Optional[bool]:
+        return schedules_dynamically(self._topology, observation, self._timeout)
 
     def close(self) -> None:
         """Set the type back to static and verify it. Raises NotRestored with the action that the operator has to take immediately."""
@@ -91,33 +91,33 @@ class DynamicWindow:
             self._depose(schedules)
 
     def _closed(self, _elapsed: float) -> Optional[str]:
-        seen = self._seen = self._cure.judge(observe(self._topology, self._timeout, nodes=()))
-        if seen.hung and not self._asked:
+        observation = self._seen = self._cure.judge(observe(self._topology, self._timeout, nodes=()))
+        if observation.hung and not self._asked:
             # A hung leader still accepts this change, and its successor must load the type static.
-            self._asked = self._set_static(seen)
-        met = self._cure.act(seen)
-        if met or seen.leader is None:
-            return met or transfer.nobody_leads(self._topology, seen)
-        entry = seen.cluster.entry if seen.cluster else None
+            self._asked = self._set_static(observation)
+        hang_problem = self._cure.act(observation)
+        if hang_problem or observation.leader is None:
+            return hang_problem or transfer.nobody_leads(self._topology, observation)
+        entry = observation.cluster.entry if observation.cluster else None
         if entry is not None and entry.topology_type == "static" and self._asked:
             return None
         # Always send it at least once: the request that opened the window may have taken effect although it failed here.
         try:
-            self._put(seen, "static")
+            self._put(observation, "static")
         except CallFailed as error:
             return str(error)
         self._asked = True
         return "the topology type was set to static, but HoraeMeta doesn't report it yet"
 
-    def _set_static(self, seen: Observation) -> bool:
+    def _set_static(self, observation: Observation) -> bool:
         with contextlib.suppress(CallFailed):
-            self._put(seen, "static")
+            self._put(observation, "static")
             return True
         return False
 
-    def _put(self, seen: Observation, topology_type: str) -> None:
-        leader = self._topology.member(seen.leader or "")
-        entry = seen.cluster.entry if seen.cluster else None
+    def _put(self, observation: Observation, topology_type: str) -> None:
+        leader = self._topology.member(observation.leader or "")
+        entry = observation.cluster.entry if observation.cluster else None
         self._batch = entry.batch_size if entry else self._batch
         if leader is None or self._batch is None:
             raise CallFailed("HoraeMeta", "has no leader that returns its clusters")
@@ -126,22 +126,22 @@ class DynamicWindow:
 
     def _depose(self, schedules: Optional[bool]) -> None:
         """Move the leadership: a leader elected in the window runs the dynamic scheduler until the next leader loads the type static."""
-        why = "runs the dynamic scheduler" if schedules else "may run the dynamic scheduler, because there may have been an election during the repair"
+        reason = "runs the dynamic scheduler" if schedules else "may run the dynamic scheduler, because there may have been an election during the repair"
         if self._alone:
-            only = self._topology.members[0].host
+            only_host = self._topology.members[0].host
             raise NotRestored(
                 "the topology type is static again, but HoraeMeta on %s %s, which moves shards away from their data. Restart it now "
-                "(systemctl restart horaemeta), then run %s" % (only, why, PLAYBOOK)
+                "(systemctl restart horaemeta), then run %s" % (only_host, reason, PLAYBOOK)
             )
-        wish = transfer.Wish(self._topology, "moved", None, self._timeout)
+        move = transfer.Wish(self._topology, "moved", None, self._timeout)
         try:
-            moved = wish.fulfil(transfer.TIMEOUT, self._clock)
+            result = move.fulfil(transfer.TIMEOUT, self._clock)
         except transfer.TransferRefused as error:
             raise NotRestored(
                 "the topology type is static again, but the leader %s, which moves shards away from their data, and its leadership can't "
-                "be moved: %s. Restart HoraeMeta there as soon as another member can lead" % (why, error)
+                "be moved: %s. Restart HoraeMeta there as soon as another member can lead" % (reason, error)
             ) from error
-        self._notes.append("%s to start the static scheduler: %s %s" % (moved.why, moved.before, why))
+        self._notes.append("%s to start the static scheduler: %s %s" % (result.why, result.before, reason))
 
     @property
     def _alone(self) -> bool:
@@ -154,17 +154,17 @@ class DynamicWindow:
         )
 
 
-def reign_of(topology: Topology, seen: Observation, timeout: float) -> Reign:
+def reign_of(topology: Topology, observation: Observation, timeout: float) -> Reign:
     """Raises CallFailed."""
-    leader = topology.member(seen.leader or "")
+    leader = topology.member(observation.leader or "")
     if leader is None:
         raise CallFailed("HoraeMeta", "has no leader that all members agree on")
     return Reign(leader.host, Etcd(leader.etcd, Client(timeout)).status().term)
 
 
-def schedules_dynamically(topology: Topology, seen: Observation, timeout: float) -> Optional[bool]:
+def schedules_dynamically(topology: Topology, observation: Observation, timeout: float) -> Optional[bool]:
     """Return True if the dynamic scheduler runs, None if unknown. The metadata may already have another type; only the dynamic scheduler can be frozen."""
-    leader = topology.member(seen.leader or "")
+    leader = topology.member(observation.leader or "")
     if leader is None:
         return None
     try:

@@ -86,7 +86,7 @@ class Stops:
 
 @dataclass
 class Repair:
-    """One repair of one cluster. `given` as for plan.plan."""
+    """One repair of one cluster. `given`: the operator's assignment."""
 
     topology: Topology
     given: Optional[Places] = None
@@ -97,37 +97,37 @@ class Repair:
 
     def plan(self) -> Tuple[Observation, Plan]:
         """Read the cluster and plan the repair. Also check the scheduler, because an earlier repair may have been interrupted after it set the type back."""
-        seen = self._loaded()
-        plan = repair_plan.plan(self.topology, seen, self.given)
-        left = self.topology.static and plan.known and schedules_dynamically(self.topology, seen, self.request_timeout)
-        return seen, replace(plan, dynamic_left=True) if left else plan
+        observation = self._loaded()
+        plan = repair_plan.plan(self.topology, observation, self.given)
+        runs_dynamic = self.topology.static and plan.known and schedules_dynamically(self.topology, observation, self.request_timeout)
+        return observation, replace(plan, dynamic_left=True) if runs_dynamic else plan
 
     def _loaded(self) -> Observation:
         """Read the cluster. Repeat it while the list of clusters is empty, because a new leader returns an empty list until it has loaded them."""
-        looks: List[Observation] = []
+        observations: List[Observation] = []
 
-        def look(_elapsed: float) -> Optional[str]:
-            looks.append(observe(self.topology, self.request_timeout))
-            cluster = looks[-1].cluster
+        def poll(_elapsed: float) -> Optional[str]:
+            observations.append(observe(self.topology, self.request_timeout))
+            cluster = observations[-1].cluster
             return "its clusters" if cluster is not None and cluster.names == () else None
 
-        wait(look, LOADING, INTERVAL, clock=self.clock)
-        return looks[-1]
+        wait(poll, LOADING, INTERVAL, clock=self.clock)
+        return observations[-1]
 
     def restore(self) -> Restored:
         """Restore all forgotten shards. Do nothing if there are none. Raises NotRestored."""
         try:
             return self._restore()
         except (CallFailed, Stopped) as error:
-            broken = "the repair was interrupted: %s. Run it again: %s" % (error, repair_plan.PLAYBOOK)
-            raise NotRestored("\n  ".join([broken, *self.notes])) from error
+            message = "the repair was interrupted: %s. Run it again: %s" % (error, repair_plan.PLAYBOOK)
+            raise NotRestored("\n  ".join([message, *self.notes])) from error
         except NotRestored as error:
             raise NotRestored("\n  ".join([str(error), *self.notes])) from error
 
     def _restore(self) -> Restored:
         started = self.clock.monotonic()
         self.end_cut_off()
-        seen, plan = self.plan()
+        observation, plan = self.plan()
         if plan.dynamic_left:
             # end_cut_off() didn't see it a moment ago.
             raise NotRestored("an interrupted repair left the topology type dynamic. Run the repair again now: %s" % repair_plan.PLAYBOOK)
@@ -140,42 +140,42 @@ class Repair:
             )
         if plan.lost:
             if self.topology.static:
-                self._put_back(seen, plan)
+                self._put_back(observation, plan)
             else:
                 self._move(plan)
         return Restored(plan.lost, tuple(self.notes), self.clock.monotonic() - started)
 
     def end_cut_off(self) -> bool:
         """Set the topology type back if an interrupted repair left it dynamic. Return True if it did. Raises NotRestored."""
-        seen, plan = self.plan()
+        observation, plan = self.plan()
         if not plan.dynamic_left:
             return False
         self.notes.append("an interrupted repair had left the topology type dynamic; it is static again")
         # There may have been an election since then.
-        DynamicWindow(self.topology, None, self.notes, self.request_timeout, self.clock, seen).close()
+        DynamicWindow(self.topology, None, self.notes, self.request_timeout, self.clock, observation).close()
         return True
 
-    def _put_back(self, seen: Observation, plan: Plan) -> None:
-        window = DynamicWindow(self.topology, reign_of(self.topology, seen, self.request_timeout), self.notes, self.request_timeout, self.clock)
+    def _put_back(self, observation: Observation, plan: Plan) -> None:
+        window = DynamicWindow(self.topology, reign_of(self.topology, observation, self.request_timeout), self.notes, self.request_timeout, self.clock)
         with Stops() as stops:
             try:
                 try:
-                    window.open(seen)
+                    window.open(observation)
                     self._reopen(plan, window)
                 finally:
                     stops.armed = False
             # A second `finally`, because a signal may still arrive before `armed` is reset.
             finally:
                 window.close()
-        left = self.plan()[1]
-        if left.dynamic_left:
+        remaining = self.plan()[1]
+        if remaining.dynamic_left:
             raise NotRestored(
                 "HoraeMeta runs the dynamic scheduler, which moves shards away from their data. Run the repair again now: %s" % repair_plan.PLAYBOOK
             )
-        if left.lost or left.refusals:
+        if remaining.lost or remaining.refusals:
             raise NotRestored(
                 "the topology type is static again, but some shards aren't restored: %s. Run the repair again: %s"
-                % ("; ".join(left.refusals) or "%s still missing" % repair_plan.are(list(left.lost)), repair_plan.PLAYBOOK)
+                % ("; ".join(remaining.refusals) or "%s still missing" % repair_plan.are(list(remaining.lost)), repair_plan.PLAYBOOK)
             )
 
     def _reopen(self, plan: Plan, window: DynamicWindow) -> None:
@@ -186,15 +186,15 @@ class Repair:
 
     def _move(self, plan: Plan) -> None:
         try:
-            moved = transfer.Wish(self.topology, "moved", None, self.request_timeout).fulfil(transfer.TIMEOUT, self.clock)
+            result = transfer.Wish(self.topology, "moved", None, self.request_timeout).fulfil(transfer.TIMEOUT, self.clock)
         except transfer.TransferRefused as error:
             raise NotRestored(str(error)) from error
-        self.notes.append(moved.why)
+        self.notes.append(result.why)
 
         def poll(_elapsed: float) -> Optional[str]:
-            now = self.plan()[1]
-            back = now.known and not set(now.lost) & set(plan.lost)
-            return None if back else "; ".join(now.refusals) or "%s still missing in the shard map" % repair_plan.are(list(plan.lost))
+            current_plan = self.plan()[1]
+            is_restored = current_plan.known and not set(current_plan.lost) & set(plan.lost)
+            return None if is_restored else "; ".join(current_plan.refusals) or "%s still missing in the shard map" % repair_plan.are(list(plan.lost))
 
         waited = wait(poll, self.timeout, INTERVAL, clock=self.clock)
         if waited.missing is not None:

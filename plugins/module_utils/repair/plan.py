@@ -59,7 +59,7 @@ class Plan:
                 "HoraeDB on %s is restarted: it still serves shards that HoraeMeta has forgotten, and the shard map only follows a change" % host
             )
         for host, shards in _by_place(self.lost):
-            text.append(_back(self.topology_type, topology.node(host), host, shards))
+            text.append(_describe_restore(self.topology_type, topology.node(host), host, shards))
         if self.unplaced:
             text.append("%s forgotten, and the data node is unknown" % are(self.unplaced))
         if self.known and not self.pending and not self.refusals:
@@ -67,16 +67,16 @@ class Plan:
         return text + ["refused: " + refusal for refusal in self.refusals]
 
 
-def plan(topology: Topology, seen: Observation, given: Optional[Places] = None) -> Plan:
-    """Plan the repair. `given`: the operator's assignment, shard -> node name. It overrides the assignment record."""
-    cluster = seen.cluster
-    unreadable = tuple(_unreadable(topology, seen, given or {}))
+def plan(topology: Topology, observation: Observation, operator_places: Optional[Places] = None) -> Plan:
+    """Plan the repair. `operator_places`: the operator's assignment, shard -> node name. It overrides the assignment record."""
+    cluster = observation.cluster
+    unreadable = tuple(_read_problems(topology, observation, operator_places or {}))
     if unreadable or cluster is None or cluster.entry is None or cluster.view is None:
         return Plan(topology.topology_type, {}, {}, refusals=unreadable, known=False)
     unmapped = tuple(shard for shard in range(cluster.entry.shard_total) if not cluster.view.get(shard))
     if not topology.static:
-        return _dynamic(topology, seen, unmapped)
-    return _Static(topology, seen, cluster, given or {}, unmapped).plan()
+        return _dynamic(topology, observation, unmapped)
+    return _Static(topology, observation, cluster, operator_places or {}, unmapped).plan()
 
 
 def given(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
@@ -85,32 +85,32 @@ def given(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
     if not isinstance(places, Mapping):
         raise ValueError("the assignment has no shards. It has to map shards to inventory hosts or node names, for example {\"0\": \"db1\"}")
     hosts = ", ".join("%s or %s" % (node.host, node.name) for node in topology.nodes)
-    found: Dict[int, str] = {}
+    node_names: Dict[int, str] = {}
     for shard, place in places.items():
         node = topology.node(str(place)) or topology.node_named(str(place))
         if not str(shard).isdigit() or not int(shard) < topology.shard_total:
             raise ValueError("the assignment contains shard %s, but the cluster has the shards 0 to %d" % (shard, topology.shard_total - 1))
         if node is None:
             raise ValueError("the assignment maps shard %s to %s, which isn't a data node in the inventory (%s)" % (shard, place, hosts))
-        found[int(shard)] = node.name
-    return found
+        node_names[int(shard)] = node.name
+    return node_names
 
 
-def _unreadable(topology: Topology, seen: Observation, given: Places) -> Iterator[str]:
+def _read_problems(topology: Topology, observation: Observation, operator_places: Places) -> Iterator[str]:
     """Yield the reasons why no plan is possible."""
-    if seen.leader is None or seen.cluster is None:
-        yield "no leader that all members agree on: %s" % transfer.nobody_leads(topology, seen)
+    if observation.leader is None or observation.cluster is None:
+        yield "no leader that all members agree on: %s" % transfer.nobody_leads(topology, observation)
         return
-    cluster = seen.cluster
+    cluster = observation.cluster
     # The operator's assignment replaces an unreadable record.
-    replaced = bool(given) and cluster.record is None and cluster.record_revision > 0
+    replaced = bool(operator_places) and cluster.record is None and cluster.record_revision > 0
     errors = [*cluster.errors, *(() if replaced else cluster.record_errors)]
     yield from errors
     if errors:
         return
     if cluster.entry is None:
         yield "HoraeMeta has no cluster %s (it has: %s)" % (topology.cluster, ", ".join(cluster.names or ()) or "none")
-    elif topology.static and cluster.entry.topology_type != "static" and not _left_dynamic(cluster, given):
+    elif topology.static and cluster.entry.topology_type != "static" and not _is_left_dynamic(cluster, operator_places):
         yield (
             "HoraeMeta reports the topology type dynamic, the inventory has static, and there is no assignment record of a static cluster. If the "
             "cluster is static and a repair was interrupted, pass the assignment (-e horaedb_assignment_file=FILE). Otherwise set "
@@ -120,9 +120,9 @@ def _unreadable(topology: Topology, seen: Observation, given: Places) -> Iterato
         yield "HoraeMeta reports the topology type static, but the inventory has dynamic. Set horaemeta_topology_type to static"
 
 
-def _left_dynamic(cluster: ClusterSeen, given: Places) -> bool:
+def _is_left_dynamic(cluster: ClusterSeen, operator_places: Places) -> bool:
     recorded = cluster.record is not None and cluster.record.topology_type == "static"
-    return cluster.entry is not None and cluster.entry.topology_type == "dynamic" and (recorded or bool(given))
+    return cluster.entry is not None and cluster.entry.topology_type == "dynamic" and (recorded or bool(operator_places))
 
 
 @dataclass(frozen=True)
@@ -137,24 +137,24 @@ class _Static:
         recorded = dict(self.cluster.record.shards) if self.cluster.record else {}
         view = {shard: names[0] for shard, names in (self.cluster.view or {}).items() if len(names) == 1}
         # The operator's assignment may contain the lost shards only.
-        wanted = {**view, **recorded, **self.given}
-        placed = {shard: wanted[shard] for shard in self.unmapped if shard in wanted}
+        places = {**view, **recorded, **self.given}
+        placed = {shard: places[shard] for shard in self.unmapped if shard in places}
         lost = {shard: self._host(name) for shard, name in placed.items()}
-        unplaced = tuple(shard for shard in self.unmapped if shard not in wanted)
-        left = _left_dynamic(self.cluster, self.given)
-        refusals = list(self._misplaced(wanted))
-        if lost or unplaced or left:
+        unplaced = tuple(shard for shard in self.unmapped if shard not in places)
+        is_left_dynamic = _is_left_dynamic(self.cluster, self.given)
+        refusals = list(self._misplaced(places))
+        if lost or unplaced or is_left_dynamic:
             refusals = [*self._members(), *refusals, *self._unplaced(unplaced), *self._targets(placed), *self._strangers(placed)]
         holders = {node.host for node in self.topology.nodes for shard in self._own(node) if placed.get(shard) == node.name}
         return Plan(
             "static",
-            wanted,
+            places,
             lost,
             unplaced,
             tuple(node.host for node in self.topology.nodes if node.host in holders),
-            {node.host: tuple(sorted(s for s, name in view.items() if name == node.name)) for node in self.topology.nodes},
+            {node.host: tuple(sorted(shard for shard, name in view.items() if name == node.name)) for node in self.topology.nodes},
             tuple(refusals),
-            left,
+            is_left_dynamic,
         )
 
     def _host(self, name: str) -> str:
@@ -170,13 +170,13 @@ class _Static:
         for problem in checks.member_problems(self.topology, self.seen):
             yield "not all members are healthy: %s" % problem
 
-    def _misplaced(self, wanted: Places) -> Iterator[str]:
+    def _misplaced(self, places: Places) -> Iterator[str]:
         leader = self.topology.member(self.seen.leader or "")
         for shard, names in sorted((self.cluster.view or {}).items()):
             if len(names) > 1:
-                there = ", ".join(checks.node_named(self.topology, name) for name in names)
-                yield "shard %d is mapped %d times, to %s. Run this again in a moment" % (shard, len(names), there)
-            elif names and wanted.get(shard, names[0]) != names[0]:
+                node_labels = ", ".join(checks.node_named(self.topology, name) for name in names)
+                yield "shard %d is mapped %d times, to %s. Run this again in a moment" % (shard, len(names), node_labels)
+            elif names and places.get(shard, names[0]) != names[0]:
                 yield (
                     "shard %d is mapped to %s, but %s %s. This needs your decision, because newer rows exist only on the node to which it is "
                     "mapped. If the map is right, delete the key %s in etcd and run horaedb.cluster.site. If it is wrong, unmap the shard (curl -X DELETE -d "
@@ -185,7 +185,7 @@ class _Static:
                         shard,
                         checks.node_named(self.topology, names[0]),
                         "your assignment has" if shard in self.given else "the assignment record has",
-                        checks.node_named(self.topology, wanted[shard]),
+                        checks.node_named(self.topology, places[shard]),
                         assignment.key(self.topology.cluster),
                         self.topology.cluster,
                         shard,
@@ -195,11 +195,11 @@ class _Static:
 
     def _unplaced(self, unplaced: Tuple[int, ...]) -> Iterator[str]:
         if unplaced:
-            why = "doesn't contain %s" % ("it" if len(unplaced) == 1 else "them") if self.cluster.record else "doesn't exist"
+            record_problem = "doesn't contain %s" % ("it" if len(unplaced) == 1 else "them") if self.cluster.record else "doesn't exist"
             yield (
                 "%s mapped to no data node, and the assignment record (%s in etcd) %s. A shard must return to the node that has its data. Pass the "
                 "assignment with -e horaedb_assignment_file=FILE, a JSON file that maps shards to inventory hosts. A new cluster without "
-                "shards needs horaedb.cluster.site instead of a repair" % (are(unplaced), assignment.key(self.topology.cluster), why)
+                "shards needs horaedb.cluster.site instead of a repair" % (are(unplaced), assignment.key(self.topology.cluster), record_problem)
             )
 
     def _targets(self, placed: Places) -> Iterator[str]:
@@ -224,47 +224,47 @@ class _Static:
         for node in self.topology.nodes:
             foreign = sorted(shard for shard in self._own(node) if placed.get(shard, node.name) != node.name)
             if foreign:
-                homes = sorted({checks.node_named(self.topology, placed[shard]) for shard in foreign})
+                assigned_nodes = sorted({checks.node_named(self.topology, placed[shard]) for shard in foreign})
                 yield (
                     "data node %s serves %s, which would be assigned to %s. If %s is right, pass the assignment with -e horaedb_assignment_file=FILE. "
                     "Otherwise restart HoraeDB on %s, which releases the shard"
-                    % (checks.node_label(node), the(foreign), ", ".join(homes), node.host, node.host)
+                    % (checks.node_label(node), the(foreign), ", ".join(assigned_nodes), node.host, node.host)
                 )
 
 
-def _dynamic(topology: Topology, seen: Observation, unmapped: Tuple[int, ...]) -> Plan:
+def _dynamic(topology: Topology, observation: Observation, unmapped: Tuple[int, ...]) -> Plan:
     """Plan the repair of a dynamic cluster: shards that a node serves but HoraeMeta doesn't map. A new leader accepts the nodes' reports."""
     holders: Dict[int, List[str]] = {}
-    for state in seen.nodes:
+    for state in observation.nodes:
         for shard, status in (state.shards or {}).items():
             if status == READY and shard in unmapped:
                 holders.setdefault(shard, []).append(state.host)
     lost = {shard: hosts[0] for shard, hosts in sorted(holders.items()) if len(hosts) == 1}
     refusals: Tuple[str, ...] = ()
     if lost and len(topology.members) == 1:
-        only = topology.members[0].host
+        only_host = topology.members[0].host
         refusals = (
             "%s is the only member, so its leadership can't be moved. Restart it instead (systemctl restart horaemeta), which has the same effect"
-            % only,
+            % only_host,
         )
-    elif lost and transfer.successor(topology, seen, transfer.anybody_else, seen.leader or "") is None:
-        refusals = (transfer.nobody_else(topology, seen),)
+    elif lost and transfer.successor(topology, observation, transfer.anybody_else, observation.leader or "") is None:
+        refusals = (transfer.nobody_else(topology, observation),)
     return Plan("dynamic", {}, lost, refusals=refusals)
 
 
-def _back(topology_type: str, node: Optional[Node], host: str, shards: Sequence[int]) -> str:
-    where = checks.node_label(node) if node else host
+def _describe_restore(topology_type: str, node: Optional[Node], host: str, shards: Sequence[int]) -> str:
+    label = checks.node_label(node) if node else host
     if topology_type == "dynamic":
         text = "%s served by data node %s but missing in the shard map: the leadership is moved, because a new leader accepts the nodes' reports"
-        return text % (are(shards), where)
-    return "%s forgotten, and will be restored on data node %s" % (are(shards), where)
+        return text % (are(shards), label)
+    return "%s forgotten, and will be restored on data node %s" % (are(shards), label)
 
 
 def _by_place(places: Mapping[int, str]) -> List[Tuple[str, List[int]]]:
-    found: Dict[str, List[int]] = {}
+    shards_by_place: Dict[str, List[int]] = {}
     for shard, place in sorted(places.items()):
-        found.setdefault(place, []).append(shard)
-    return list(found.items())
+        shards_by_place.setdefault(place, []).append(shard)
+    return list(shards_by_place.items())
 
 
 def the(shards: Sequence[int]) -> str:

@@ -30,13 +30,13 @@ def rename(topology: Topology, node: Node, timeout: float, only_look: bool = Fal
 
     The assignment record changes last. Until then the operator can restore the inventory's former value.
     """
-    seen = settled(topology, timeout, SETTLE)
-    cluster, leader = seen.cluster, topology.member(seen.leader or "")
+    observation = settled(topology, timeout, SETTLE)
+    cluster, leader = observation.cluster, topology.member(observation.leader or "")
     if leader is None or cluster is None or cluster.view is None or cluster.record is None:
-        why = "; ".join((*cluster.errors, *cluster.record_errors)) if leader and cluster else transfer.nobody_leads(topology, seen)
-        why = why or "there is no record of its shards. First run horaedb.cluster.site with its former address, which creates the record"
-        raise NotRestored("%s can't be renamed now: %s" % (node.host, why))
-    if not only_look and any(one.host == node.host and one.reachable for one in seen.nodes):
+        reason = "; ".join((*cluster.errors, *cluster.record_errors)) if leader and cluster else transfer.nobody_leads(topology, observation)
+        reason = reason or "there is no record of its shards. First run horaedb.cluster.site with its former address, which creates the record"
+        raise NotRestored("%s can't be renamed now: %s" % (node.host, reason))
+    if not only_look and any(state.host == node.host and state.reachable for state in observation.nodes):
         raise NotRestored("HoraeDB on %s is running, so it can't be renamed. Stop it first" % node.host)
     mapped = tuple(sorted(shard for shard, names in cluster.view.items() if node.name in names))
     shards = tuple(sorted({*mapped, *(shard for shard, name in cluster.record.shards.items() if name in (node.name, node.own_name))}))

@@ -57,10 +57,10 @@ class _Shard:
 class Reopening:
     """Opens each missing shard on the data node that has its data, until the shard map is complete."""
 
-    def __init__(self, topology: Topology, wanted: Places, window: DynamicWindow, timeout: float) -> None:
+    def __init__(self, topology: Topology, places: Places, window: DynamicWindow, timeout: float) -> None:
         self._topology = topology
         self._timeout = timeout
-        self._wanted = wanted
+        self._wanted = places
         self._window = window
         self._asked: Dict[int, float] = {}
         self._ready: Dict[int, float] = {}
@@ -70,25 +70,25 @@ class Reopening:
 
     def poll(self, elapsed: float) -> Optional[str]:
         """Return None once the shard map has all shards. Raises NotRestored if waiting doesn't help."""
-        seen = observe(self._topology, self._timeout)
-        leader = self._topology.member(seen.leader or "")
+        observation = observe(self._topology, self._timeout)
+        leader = self._topology.member(observation.leader or "")
         if leader is None:
-            return transfer.nobody_leads(self._topology, seen)
+            return transfer.nobody_leads(self._topology, observation)
         try:
-            broken = self._window.broken(seen) or self._window.moves_shards(seen)
+            broken = self._window.broken(observation) or self._window.moves_shards(observation)
         except CallFailed as error:
             return str(error)
         if broken:
             raise NotRestored("HoraeMeta's leader changed during the repair. Run it again: %s" % PLAYBOOK)
-        view = seen.cluster.view if seen.cluster else None
+        view = observation.cluster.view if observation.cluster else None
         if view is None:
             return "the shard map can't be read"
         missing = {shard: name for shard, name in self._wanted.items() if name not in view.get(shard, ())}
         for shard in sorted(missing):
             if view.get(shard):
-                wrong = (shard, view[shard][0], missing[shard])
-                raise NotRestored("shard %d was mapped to %s during the repair, but belongs to %s" % wrong)
-        shards = [_Shard(shard, *self._bring(seen, leader, shard, name, elapsed)) for shard, name in sorted(missing.items())]
+                details = (shard, view[shard][0], missing[shard])
+                raise NotRestored("shard %d was mapped to %s during the repair, but belongs to %s" % details)
+        shards = [_Shard(shard, *self._bring(observation, leader, shard, name, elapsed)) for shard, name in sorted(missing.items())]
         self._notice(shards, elapsed)
         return "; ".join(map(str, shards)) or None
 
@@ -100,27 +100,27 @@ class Reopening:
         if shards and not opening and elapsed - self._progress > self._patience:
             raise NotRestored("no progress for %.0f s: %s" % (self._patience, "; ".join(map(str, shards))))
 
-    def _bring(self, seen: Observation, leader: Member, shard: int, name: str, elapsed: float) -> Tuple[_Stage, str]:
+    def _bring(self, observation: Observation, leader: Member, shard: int, name: str, elapsed: float) -> Tuple[_Stage, str]:
         """Take one step for one shard. Return its stage and a description."""
         node = self._topology.node_named(name)
-        state = seen.node(node.host) if node else None
+        state = observation.node(node.host) if node else None
         if node is None or state is None or state.shards is None:
             return _Stage.NODE_SILENT, "is waiting: its data node %s doesn't answer" % name
         status = state.shards.get(shard)
         if status == READY:
             since = self._ready.setdefault(shard, elapsed)
             if elapsed - since > REPORTED and shard not in self._asked:
-                where = (shard, node.host)
-                raise NotRestored("shard %d was already open on %s before the repair. Restart HoraeDB there, then run the repair again" % where)
+                details = (shard, node.host)
+                raise NotRestored("shard %d was already open on %s before the repair. Restart HoraeDB there, then run the repair again" % details)
             return _Stage.UNREPORTED, "is Ready on %s, but not in the shard map yet" % node.host
         self._ready.pop(shard, None)
         if status is not None:
             return _Stage.OPENING if status == OPENING else _Stage.OTHERWISE, "is %s on %s" % (status, node.host)
         if elapsed - self._asked.get(shard, -RETRY) < RETRY:
             return _Stage.ASKED, "was requested on %s" % node.host
-        held = self._held(leader, node, shard)
-        if held:
-            return _Stage.LOCKED, held
+        lock_problem = self._held(leader, node, shard)
+        if lock_problem:
+            return _Stage.LOCKED, lock_problem
         self._asked[shard] = elapsed
         try:
             HoraeMeta(leader.api, Client(self._timeout)).transfer_shard(self._topology.cluster, shard, name)

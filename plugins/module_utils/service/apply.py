@@ -120,10 +120,10 @@ class Transaction:
     # Files of the host
 
     def _record(self, _arg: str) -> None:
-        wanted = inspect.record_of(self.desired)
+        new_paths = inspect.record_of(self.desired)
         record = inspect.recorded(self.host, self.desired.layout)
-        wanted["made"] = [parent for paths in wanted.values() for path in paths for parent in self._missing_parents(path)]
-        self._write_record({kind: sorted(set(record[kind]) | set(wanted[kind])) for kind in record})
+        new_paths["made"] = [parent for paths in new_paths.values() for path in paths for parent in self._missing_parents(path)]
+        self._write_record({kind: sorted(set(record[kind]) | set(new_paths[kind])) for kind in record})
 
     def _missing_parents(self, path: str) -> Iterator[str]:
         parent = posixpath.dirname(path)
@@ -141,12 +141,12 @@ class Transaction:
         self.host.write(self.desired.layout.record, json.dumps(record).encode(), TEXT_MODE, ROOT)
 
     def _outside(self, path: str) -> None:
-        wanted = next(f for f in self.desired.outside if f.path == path)
+        file = next(f for f in self.desired.outside if f.path == path)
         self._make_parent(path)
-        self.host.write(path, wanted.content.encode(), wanted.mode, ROOT)
-        if wanted.apply == "sysusers":
+        self.host.write(path, file.content.encode(), file.mode, ROOT)
+        if file.apply == "sysusers":
             self._run(["systemd-sysusers", path])
-        elif wanted.apply == "tmpfiles":
+        elif file.apply == "tmpfiles":
             self._run(["systemd-tmpfiles", "--create", path])
 
     def _own(self, _arg: str) -> None:
@@ -220,21 +220,21 @@ class Transaction:
         path = posixpath.join(directory, binary.name)
         if self.found.twin:
             self.host.hardlink(self.found.twin, path)
-            got = self.host.digest(path)
+            digest = self.host.digest(path)
         else:
-            got = self.host.copy(self.transferred, path, BINARY_MODE, self.desired.group)
-        if got != binary.sha256:
+            digest = self.host.copy(self.transferred, path, BINARY_MODE, self.desired.group)
+        if digest != binary.sha256:
             self.host.remove(path)
-            raise Refused("the copy of %s on this host has the digest %s; expected %s. Run it again." % (binary.name, got, binary.sha256))
+            raise Refused("the copy of %s on this host has the digest %s; expected %s. Run it again." % (binary.name, digest, binary.sha256))
 
     def _write_manifest(self, directory: str) -> None:
         manifest: Dict[str, object] = {"generation": self.desired.generation}
         binary, image = self.desired.binary, self.desired.image
         stat = self.host.stat(posixpath.join(directory, binary.name)) if binary else None
         if image or stat:
-            known = str(inspect.manifest(self.host, directory).get("version", ""))
+            recorded_version = str(inspect.manifest(self.host, directory).get("version", ""))
             # If the manifest was lost, read the version again, because it is needed to detect a downgrade.
-            self.version = self.version or known or verify.version(self.host, self.desired, directory)
+            self.version = self.version or recorded_version or verify.version(self.host, self.desired, directory)
             manifest.update(version=self.version)
         if binary and stat:
             manifest.update(program=binary.name, sha256=binary.sha256, binary=inspect.identity(stat))
@@ -267,9 +267,9 @@ class Transaction:
     # The service
 
     def _age(self, _arg: str) -> None:
-        missing = self.waits.min_age - (self.host.monotonic() - self.found.service.started)
-        if missing > 0:
-            self.host.sleep(missing)
+        remaining = self.waits.min_age - (self.host.monotonic() - self.found.service.started)
+        if remaining > 0:
+            self.host.sleep(remaining)
 
     def _switch(self, _arg: str) -> None:
         self.host.write(self.desired.layout.unit, self.desired.unit.encode(), UNIT_MODE, ROOT)
@@ -307,24 +307,24 @@ class Transaction:
 
     # Rollback
 
-    def _roll_back(self, why: Exception) -> NoReturn:
-        what = "%s: generation %s: %s." % (self.desired.name, self.desired.generation, why)
+    def _roll_back(self, error: Exception) -> NoReturn:
+        message = "%s: generation %s: %s." % (self.desired.name, self.desired.generation, error)
         if self._lacking:
-            what += " A service that it needs was missing for %g s before its start: %s." % (self.waits.ready, self._lacking)
+            message += " A service that it needs was missing for %g s before its start: %s." % (self.waits.ready, self._lacking)
         if self._watch:
             tail = self._watch.log_tail(self.waits.lines)
-            what += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
+            message += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
         former = self._elsewhere or self.found.current
         if former == self.desired.generation:
-            raise RolledBack("%sNothing was changed on disk, so there is no previous version to restore. systemd keeps restarting the daemon." % what, False)
+            raise RolledBack("%sNothing was changed on disk, so there is no previous version to restore. systemd keeps restarting the daemon." % message, False)
         if former is None or former not in (self._elsewhere, *self.found.generations):
-            raise RolledBack(what + self._stand_down(), False)
+            raise RolledBack(message + self._stand_down(), False)
         unit = self._unit_of(former)
         # The generation that ran until now has the current data. A daemon whose data is moved was stopped before.
         if unit and self.found.service.running != former and place_of(unit) != place_of(self.desired.unit):
             raise RolledBack(
                 "%sThe previous version used another data directory or user and would resume with old data, so it isn't restored. systemd keeps "
-                "restarting the daemon. Check `systemctl status %s` on the host." % (what, self.desired.layout.service),
+                "restarting the daemon. Check `systemctl status %s` on the host." % (message, self.desired.layout.service),
                 False,
             )
         try:
@@ -332,12 +332,12 @@ class Transaction:
         except (NotReady, Refused, OSError) as failure:
             raise RolledBack(
                 "%sThe unit was rolled back to generation %s, which didn't become ready either: %s. Check `systemctl status %s` on the host."
-                % (what, former, failure, self.desired.layout.service),
+                % (message, former, failure, self.desired.layout.service),
                 False,
             ) from failure
         raise RolledBack(
             "%sThe previous generation %s is in place again%s. The failed one is left in %s for inspection."
-            % (what, former, " and ready" if self._restarted else "", self.desired.directory),
+            % (message, former, " and ready" if self._restarted else "", self.desired.directory),
             True,
         )
 
@@ -391,6 +391,6 @@ class Transaction:
         self._run(["systemctl", "daemon-reload"])
 
     def _run(self, argv: Sequence[str]) -> None:
-        ran = self.host.run(argv, limit=_SYSTEMD_LIMIT)
-        if ran.rc != 0:
-            raise Refused("`%s` failed with exit status %d: %s" % (" ".join(argv), ran.rc, ran.output or "it printed nothing"))
+        result = self.host.run(argv, limit=_SYSTEMD_LIMIT)
+        if result.rc != 0:
+            raise Refused("`%s` failed with exit status %d: %s" % (" ".join(argv), result.rc, result.output or "it printed nothing"))

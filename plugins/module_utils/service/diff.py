@@ -18,23 +18,23 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 _HIDDEN = "# (the difference is in a masked value)\n"
 
 
-def diff(host: Host, desired: Desired, found: Found, steps: Sequence[Step], redactor: Redactor) -> List[Dict[str, str]]:
+def diff(host: Host, desired: Desired, host_state: Found, steps: Sequence[Step], redactor: Redactor) -> List[Dict[str, str]]:
     """Return one entry for each file that is written, one for the binary and one for the service."""
     kinds = {step.do for step in steps}
     entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.do is Do.OUTSIDE]
-    base = _base(desired, found)
-    if Do.STAGE in kinds or any(d.kind != "attributes" for d in found.damage):
+    base = _base(desired, host_state)
+    if Do.STAGE in kinds or any(d.kind != "attributes" for d in host_state.damage):
         entries += _texts(host, desired, base, redactor)
-        entries += _program(host, desired, base)
-    entries += _service(desired, found, kinds)
+        entries += _program_entries(host, desired, base)
+    entries += _service(desired, host_state, kinds)
     return [entry for entry in entries if entry["before"] != entry["after"]]
 
 
-def _base(desired: Desired, found: Found) -> Optional[str]:
-    """Return the generation that operators regard as the present one."""
-    if desired.generation in found.generations:
+def _base(desired: Desired, host_state: Found) -> Optional[str]:
+    """Return the generation with which the diff compares."""
+    if desired.generation in host_state.generations:
         return desired.generation
-    return found.staged or found.current
+    return host_state.staged or host_state.current
 
 
 def _outside(host: Host, desired: Desired, path: str, redactor: Redactor) -> Dict[str, str]:
@@ -65,27 +65,27 @@ def _text(path: str, before: Optional[bytes], after: bytes, redactor: Redactor) 
     return {"before_header": path, "after_header": path, "before": old, "after": new}
 
 
-def _program(host: Host, desired: Desired, base: Optional[str]) -> List[Dict[str, str]]:
+def _program_entries(host: Host, desired: Desired, base: Optional[str]) -> List[Dict[str, str]]:
     """Return an entry if the program changes, even from a binary to an image or back."""
     if desired.binary is None and desired.image is None:
         return []
-    known = inspect.manifest(host, desired.layout.generation(base)) if base else {}
-    before = "".join("%s\n" % known[key] for key in ("sha256", "image", "version") if known.get(key))
+    manifest = inspect.manifest(host, desired.layout.generation(base)) if base else {}
+    before = "".join("%s\n" % manifest[key] for key in ("sha256", "image", "version") if manifest.get(key))
     header, after = (desired.binary.name, desired.binary.sha256) if desired.binary else ("image", desired.image.reference if desired.image else "")
-    same = after in (known.get("sha256"), known.get("image"))
+    same = after in (manifest.get("sha256"), manifest.get("image"))
     return [_entry(header, before, before if same else "%s\n" % after)]
 
 
-def _service(desired: Desired, found: Found, kinds: Set[Do]) -> List[Dict[str, str]]:
-    service = found.service
+def _service(desired: Desired, host_state: Found, kinds: Set[Do]) -> List[Dict[str, str]]:
+    service = host_state.service
     running = ("running generation %s" % service.running) if service.up else "not running"
     after = "running generation %s" % desired.generation if Do.RESTART in kinds else running
-    staged = found.staged
+    staged = host_state.staged
     if Do.SELECT in kinds:
         staged = desired.generation
     elif kinds & {Do.SETTLE, Do.UNSELECT}:
         staged = None
-    return [_entry(desired.layout.service, running + _waiting(found.staged), after + _waiting(staged))]
+    return [_entry(desired.layout.service, running + _waiting(host_state.staged), after + _waiting(staged))]
 
 
 def _waiting(generation: Optional[str]) -> str:

@@ -134,18 +134,18 @@ class TargetHost:
 
     def stat(self, path: str) -> Optional[Stat]:
         try:
-            found = os.lstat(path)
+            stat = os.lstat(path)
         except (FileNotFoundError, NotADirectoryError):
             return None
         kinds = {modes.S_IFREG: "file", modes.S_IFDIR: "directory", modes.S_IFLNK: "link"}
         return Stat(
-            mode=modes.S_IMODE(found.st_mode),
-            uid=found.st_uid,
-            gid=found.st_gid,
-            size=found.st_size,
-            mtime_ns=found.st_mtime_ns,
-            inode=found.st_ino,
-            kind=kinds.get(modes.S_IFMT(found.st_mode), "other"),
+            mode=modes.S_IMODE(stat.st_mode),
+            uid=stat.st_uid,
+            gid=stat.st_gid,
+            size=stat.st_size,
+            mtime_ns=stat.st_mtime_ns,
+            inode=stat.st_ino,
+            kind=kinds.get(modes.S_IFMT(stat.st_mode), "other"),
         )
 
     def names(self, path: str) -> List[str]:
@@ -170,8 +170,8 @@ class TargetHost:
         """Return the free bytes on the file system of `path`, which may not exist yet."""
         while not os.path.exists(path):
             path = os.path.dirname(path)
-        found = os.statvfs(path)
-        return found.f_bavail * found.f_frsize
+        stat = os.statvfs(path)
+        return stat.f_bavail * stat.f_frsize
 
     def mkdir(self, path: str, mode: int, group: str) -> None:
         os.makedirs(path, mode=0o755, exist_ok=True)

@@ -42,13 +42,13 @@ class Source:
 
 
 def source_of(option: Optional[Mapping[str, Any]]) -> Source:
-    given = option or {}
+    values = option or {}
     return Source(
-        archive=given.get("path") or "",
-        username=given.get("username") or "",
-        password=given.get("password") or "",
-        tls_verify=given.get("tls_verify") is not False,
-        hint=given.get("hint") or "",
+        archive=values.get("path") or "",
+        username=values.get("username") or "",
+        password=values.get("password") or "",
+        tls_verify=values.get("tls_verify") is not False,
+        hint=values.get("hint") or "",
     )
 
 
@@ -60,24 +60,24 @@ def question(image: Image) -> List[str]:
 def present(host: Looking, image: Image) -> bool:
     if host.stat(_path(image)) is None:
         return False
-    ran = host.run(question(image), _ASK_LIMIT)
-    if ran.rc == 0:
+    result = host.run(question(image), _ASK_LIMIT)
+    if result.rc == 0:
         return True
-    if any(words in ran.output.lower() for words in _ABSENT):
+    if any(phrase in result.output.lower() for phrase in _ABSENT):
         return False
-    raise Refused("%s doesn't answer on this host, so it can't run %s: %s" % (image.engine, image.reference, _last(ran)))
+    raise Refused("%s doesn't answer on this host, so it can't run %s: %s" % (image.engine, image.reference, _last(result)))
 
 
 def fetch(host: Host, layout: Layout, image: Image, source: Source) -> None:
     """Load or pull the image. Raises Refused with the engine's error. The running service isn't touched."""
-    ran = _load(host, image, source) if source.archive else _pull(host, layout, image, source)
-    if ran.rc != 0:
+    result = _load(host, image, source) if source.archive else _pull(host, layout, image, source)
+    if result.rc != 0:
         verb = "load the archive with the image" if source.archive else "pull"
-        why = "it timed out after %g s" % _FETCH_LIMIT if ran.rc == TIMED_OUT else _last(ran)
-        raise Refused(_sentence("%s on this host can't %s %s: %s. Nothing was switched." % (image.engine, verb, image.reference, why), source))
+        reason = "it timed out after %g s" % _FETCH_LIMIT if result.rc == TIMED_OUT else _last(result)
+        raise Refused(_with_hint("%s on this host can't %s %s: %s. Nothing was switched." % (image.engine, verb, image.reference, reason), source))
     if not present(host, image):
         raise Refused(
-            _sentence("%s reported success, but doesn't have the image %s. Nothing was switched." % (image.engine, image.reference), source)
+            _with_hint("%s reported success, but doesn't have the image %s. Nothing was switched." % (image.engine, image.reference), source)
         )
 
 
@@ -86,16 +86,16 @@ def version(host: Host, image: Image) -> str:
     if not image.version_command:
         return ""
     argv = container.proof(container.engine_of(image.engine), image.reference, image.program, image.version_command)
-    ran = host.run(argv, _PROOF_LIMIT)
-    if ran.rc != 0:
-        raise Refused("%s from the image %s doesn't run on this host: %s Nothing was switched." % (image.program, image.reference, explain(ran)))
-    return version_text(ran.out.strip() or ran.err.strip(), image.reference[-64:])
+    result = host.run(argv, _PROOF_LIMIT)
+    if result.rc != 0:
+        raise Refused("%s from the image %s doesn't run on this host: %s Nothing was switched." % (image.program, image.reference, explain(result)))
+    return version_text(result.out.strip() or result.err.strip(), image.reference[-64:])
 
 
-def explain(ran: Ran) -> str:
+def explain(result: Ran) -> str:
     """Return the engine's error and its meaning."""
-    message = _last(ran)
-    if ran.rc == TIMED_OUT:
+    message = _last(result)
+    if result.rc == TIMED_OUT:
         return "it timed out after %g s." % _PROOF_LIMIT
     if "NoCgroups" in message:
         return "%s. Install crun: podman can't use another runtime without cgroups of its own." % message
@@ -103,7 +103,7 @@ def explain(ran: Ran) -> str:
         return "%s. The image is built for another architecture than this host's." % message
     if "no such file or directory" in message.lower() or "executable file" in message.lower():
         return "%s. Check the program's path in the image." % message
-    return "exit status %d: %s." % (ran.rc, message)
+    return "exit status %d: %s." % (result.rc, message)
 
 
 def drop(host: Host, engine: str, reference: str) -> None:
@@ -132,10 +132,10 @@ def _pull(host: Host, layout: Layout, image: Image, source: Source) -> Ran:
     host.mkdir(folder, 0o700, "root")
     config = posixpath.join(folder, "config.json")
     host.write(config, login(image.reference, source.username, source.password).encode(), 0o600, "root")
-    words: List[str] = [_path(image), "pull", "--authfile=" + config] if podman else [_path(image), "--config", folder, "pull"]
-    ran = host.run([*words, "--quiet", *insecure, image.reference], _FETCH_LIMIT)
+    command: List[str] = [_path(image), "pull", "--authfile=" + config] if podman else [_path(image), "--config", folder, "pull"]
+    result = host.run([*command, "--quiet", *insecure, image.reference], _FETCH_LIMIT)
     host.remove(folder)
-    return ran
+    return result
 
 
 def login(reference: str, username: str, password: str) -> str:
@@ -151,12 +151,12 @@ def _path(image: Image) -> str:
     return container.engine_of(image.engine).path
 
 
-def _last(ran: Ran) -> str:
+def _last(result: Ran) -> str:
     """Return the last relevant line. podman lists each attempt, docker refers to its help, and both write log lines."""
-    lines = [line for line in (ran.err.strip() or ran.out.strip()).splitlines() if line.strip() and not _HELP.match(line)]
+    lines = [line for line in (result.err.strip() or result.out.strip()).splitlines() if line.strip() and not _HELP.match(line)]
     lines = [line for line in lines if not line.startswith('time="')] or lines
     return lines[-1].rstrip(".") if lines else "it printed nothing"
 
 
-def _sentence(text: str, source: Source) -> str:
+def _with_hint(text: str, source: Source) -> str:
     return " ".join(filter(None, [text, source.hint]))

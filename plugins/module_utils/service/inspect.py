@@ -37,24 +37,24 @@ LINKS = ("current", "previous", "staged")
 
 def service(host: Looking, layout: Layout) -> Service:
     """Read the service's state from systemd and the process."""
-    ran = host.run(["systemctl", "show", layout.service, "--property=" + PROPERTIES])
-    if ran.rc != 0:
-        raise Refused("systemd doesn't answer on this host, so it can't run %s: %s" % (layout.name, ran.output))
-    shown = dict(line.split("=", 1) for line in ran.out.splitlines() if "=" in line)
-    pid = int(shown.get("MainPID") or 0)
-    code, status = shown.get("ExecMainCode", "0"), shown.get("ExecMainStatus", "0")
+    result = host.run(["systemctl", "show", layout.service, "--property=" + PROPERTIES])
+    if result.rc != 0:
+        raise Refused("systemd doesn't answer on this host, so it can't run %s: %s" % (layout.name, result.output))
+    properties = dict(line.split("=", 1) for line in result.out.splitlines() if "=" in line)
+    pid = int(properties.get("MainPID") or 0)
+    code, status = properties.get("ExecMainCode", "0"), properties.get("ExecMainStatus", "0")
     return Service(
-        active=shown.get("ActiveState", "inactive"),
-        sub=shown.get("SubState", "dead"),
+        active=properties.get("ActiveState", "inactive"),
+        sub=properties.get("SubState", "dead"),
         pid=pid,
-        invocation=shown.get("InvocationID", ""),
-        enabled=shown.get("UnitFileState") == "enabled",
-        needs_reload=shown.get("NeedDaemonReload") == "yes",
-        started=int(shown.get("ExecMainStartTimestampMonotonic") or 0) / 1e6,
-        restarts=int(shown.get("NRestarts") or 0),
-        result=shown.get("Result", ""),
+        invocation=properties.get("InvocationID", ""),
+        enabled=properties.get("UnitFileState") == "enabled",
+        needs_reload=properties.get("NeedDaemonReload") == "yes",
+        started=int(properties.get("ExecMainStartTimestampMonotonic") or 0) / 1e6,
+        restarts=int(properties.get("NRestarts") or 0),
+        result=properties.get("Result", ""),
         died_of="" if code == "0" else ("exit status " if code == _EXITED else "signal ") + status,
-        running=_generation_of_process(host, pid) if pid and shown.get("ActiveState") != "deactivating" else None,
+        running=_generation_of_process(host, pid) if pid and properties.get("ActiveState") != "deactivating" else None,
     )
 
 
@@ -85,18 +85,18 @@ def found(host: Looking, desired: Desired) -> Found:
     damage = _damage(host, desired, gid) if present else ()
     lacks_binary = desired.binary is not None and (not present or any(d.name == desired.binary.name for d in damage))
     record = recorded(host, layout)
-    wanted_record = record_of(desired)
+    desired_record = record_of(desired)
     return replace(
         state,
-        root_ok=all(_has(host.stat(d), PASSAGE_MODE, 0) for d in (layout.root, layout.generations))
-        and (not present or _has(host.stat(desired.directory), DIRECTORY_MODE, gid)),
-        leftovers=_hidden(host, layout.generations) + _hidden(host, desired.directory),
+        root_ok=all(_has_permissions(host.stat(d), PASSAGE_MODE, 0) for d in (layout.root, layout.generations))
+        and (not present or _has_permissions(host.stat(desired.directory), DIRECTORY_MODE, gid)),
+        leftovers=_leftovers(host, layout.generations) + _leftovers(host, desired.directory),
         damage=damage,
         outside=tuple(_outside(host, desired)),
-        links=tuple(path for path, target in desired.links if not _linked(host, path, desired.fill(target))),
-        unwanted=tuple(sorted(set(record["files"] + record["links"]) - set(wanted_record["files"] + wanted_record["links"]))),
-        recorded=all(set(wanted_record[kind]) <= set(record[kind]) for kind in wanted_record),
-        twin=_twin(host, desired, generations, gid) if lacks_binary else None,
+        links=tuple(path for path, target in desired.links if not _is_linked(host, path, desired.fill(target))),
+        unwanted=tuple(sorted(set(record["files"] + record["links"]) - set(desired_record["files"] + desired_record["links"]))),
+        recorded=all(set(desired_record[kind]) <= set(record[kind]) for kind in desired_record),
+        twin=_find_same_binary(host, desired, generations, gid) if lacks_binary else None,
         image=desired.image is None or image.present(host, desired.image),
     )
 
@@ -107,12 +107,12 @@ def record_of(desired: Desired) -> Dict[str, List[str]]:
 
 def recorded(host: Looking, layout: Layout) -> Dict[str, List[str]]:
     """Return the paths that earlier runs created outside the root."""
-    record = _json(host.read(layout.record))
+    record = _parse_json(host.read(layout.record))
     return {kind: list(record.get(kind) or ()) for kind in ("files", "links", "made")}
 
 
 def manifest(host: Looking, directory: str) -> Mapping[str, Any]:
-    return _json(host.read(posixpath.join(directory, MANIFEST)))
+    return _parse_json(host.read(posixpath.join(directory, MANIFEST)))
 
 
 def differences(host: Looking, desired: Desired, generation: Optional[str]) -> List[str]:
@@ -120,13 +120,13 @@ def differences(host: Looking, desired: Desired, generation: Optional[str]) -> L
     if generation is None or generation == desired.generation or desired.staged:
         return []
     directory = desired.layout.generation(generation)
-    known = manifest(host, directory)
+    manifest_data = manifest(host, directory)
     image_reference = desired.image.reference if desired.image else None
-    same_program = (known.get("sha256"), known.get("image")) == (desired.binary.sha256 if desired.binary else None, image_reference)
+    same_program = (manifest_data.get("sha256"), manifest_data.get("image")) == (desired.binary.sha256 if desired.binary else None, image_reference)
     # A unit contains the names of its generation and its image.
     former_unit = desired.unit.replace(desired.generation, generation)
     if image_reference:
-        former_unit = former_unit.replace(image_reference, str(known.get("image")))
+        former_unit = former_unit.replace(image_reference, str(manifest_data.get("image")))
     texts = {**desired.texts, desired.layout.service: former_unit.encode()}
     same_texts = all(host.read(posixpath.join(directory, name)) == content for name, content in texts.items())
     # Without any other difference, a file was removed from the configuration.
@@ -138,7 +138,7 @@ def identity(stat: Stat) -> Dict[str, int]:
     return {"size": stat.size, "mtime_ns": stat.mtime_ns, "inode": stat.inode}
 
 
-def _json(data: Optional[bytes]) -> Mapping[str, Any]:
+def _parse_json(data: Optional[bytes]) -> Mapping[str, Any]:
     # An edited or truncated file counts as missing and is written again.
     try:
         parsed = json.loads(data or b"{}")
@@ -155,7 +155,7 @@ def _generation_of_process(host: Looking, pid: int) -> Optional[str]:
     return values.get(MARK, FOREIGN)
 
 
-def _hidden(host: Looking, directory: str) -> Tuple[str, ...]:
+def _leftovers(host: Looking, directory: str) -> Tuple[str, ...]:
     """Return the files of an interrupted run. No other names here begin with a dot."""
     return tuple(posixpath.join(directory, name) for name in host.names(directory) if name.startswith("."))
 
@@ -170,7 +170,7 @@ def _link(host: Looking, layout: Layout, name: str) -> Optional[str]:
     return None if target is None else posixpath.basename(target)
 
 
-def _has(stat: Optional[Stat], mode: int, gid: Optional[int]) -> bool:
+def _has_permissions(stat: Optional[Stat], mode: int, gid: Optional[int]) -> bool:
     return stat is not None and (stat.mode, stat.uid, stat.gid) == (mode, 0, gid)
 
 
@@ -181,51 +181,51 @@ def _damage(host: Looking, desired: Desired, gid: Optional[int]) -> Tuple[Damage
         data = host.read(path)
         if data != content:
             damage.append(Damage(name, "missing" if data is None else "edited"))
-        elif not _has(host.stat(path), TEXT_MODE, gid):
+        elif not _has_permissions(host.stat(path), TEXT_MODE, gid):
             damage.append(Damage(name, "attributes"))
-    known = manifest(host, desired.directory)
-    same = known.get("generation") == desired.generation
+    manifest_data = manifest(host, desired.directory)
+    same = manifest_data.get("generation") == desired.generation
     if desired.binary:
         stat = host.stat(desired.program)
-        same = same and stat is not None and known.get("binary") == identity(stat)
+        same = same and stat is not None and manifest_data.get("binary") == identity(stat)
         if stat is None or stat.kind != "file":
             damage.append(Damage(desired.binary.name, "missing"))
         elif not same and host.digest(desired.program) != desired.binary.sha256:
             damage.append(Damage(desired.binary.name, "edited"))
-        elif not _has(stat, BINARY_MODE, gid):
+        elif not _has_permissions(stat, BINARY_MODE, gid):
             damage.append(Damage(desired.binary.name, "attributes"))
     # The manifest is never `edited`, because this would cause a restart, although the daemon doesn't read it.
     return tuple(damage if same else damage + [Damage(MANIFEST, "missing")])
 
 
-def _twin(host: Looking, desired: Desired, generations: List[str], gid: Optional[int]) -> Optional[str]:
+def _find_same_binary(host: Looking, desired: Desired, generations: List[str], gid: Optional[int]) -> Optional[str]:
     """Return the path of the same binary in another generation, so that it isn't sent or stored again."""
     for generation in generations:
-        known = manifest(host, desired.layout.generation(generation))
-        path = posixpath.join(desired.layout.generation(generation), str(known.get("program")))
+        manifest_data = manifest(host, desired.layout.generation(generation))
+        path = posixpath.join(desired.layout.generation(generation), str(manifest_data.get("program")))
         stat = host.stat(path)
-        same = desired.binary and known.get("sha256") == desired.binary.sha256
+        same = desired.binary and manifest_data.get("sha256") == desired.binary.sha256
         # Hard links share their owner, so generations with different groups can't share a file.
-        if same and generation != desired.generation and stat and known.get("binary") == identity(stat) and stat.gid == gid:
+        if same and generation != desired.generation and stat and manifest_data.get("binary") == identity(stat) and stat.gid == gid:
             return path
     return None
 
 
 def _outside(host: Looking, desired: Desired) -> List[Damage]:
     damage = []
-    for wanted in desired.outside:
-        data = host.read(wanted.path)
-        if data != wanted.content.encode():
-            damage.append(Damage(wanted.path, "missing" if data is None else "edited"))
-        elif wanted.apply == "sysusers" and host.gid(desired.group) is None:
+    for file in desired.outside:
+        data = host.read(file.path)
+        if data != file.content.encode():
+            damage.append(Damage(file.path, "missing" if data is None else "edited"))
+        elif file.apply == "sysusers" and host.gid(desired.group) is None:
             # A run that was killed in between has written the file, but not created the group.
-            damage.append(Damage(wanted.path, "missing"))
-        elif not _has(host.stat(wanted.path), wanted.mode, host.gid(ROOT)):
-            damage.append(Damage(wanted.path, "attributes"))
+            damage.append(Damage(file.path, "missing"))
+        elif not _has_permissions(host.stat(file.path), file.mode, host.gid(ROOT)):
+            damage.append(Damage(file.path, "attributes"))
     return damage
 
 
-def _linked(host: Looking, path: str, target: str) -> bool:
+def _is_linked(host: Looking, path: str, target: str) -> bool:
     stat = host.stat(path)
     if stat and stat.kind != "link":
         raise Refused("%s is a %s, but must be a link to %s. Move it away." % (path, stat.kind, target))

@@ -63,16 +63,16 @@ def excerpt(text: str, lines: int, mask: Callable[[str], str] = str) -> str:
     records = _records(text)
     if not any(record.known for record in records):
         return "\n".join(_shortened(mask(line)) for line in _distinct_lines(text)[-lines:])
-    counts: Dict[str, int] = {}
+    first_indexes: Dict[str, int] = {}
     for index, record in enumerate(records):
         message = _message_of(record)
-        if message and _NUMBERS.sub("#", message) not in counts:
-            counts[_NUMBERS.sub("#", message)] = index
-    places = sorted(counts.values())
-    chosen = [index for index in places if records[index].level >= _ERROR] or [index for index in places if records[index].level]
+        if message and _NUMBERS.sub("#", message) not in first_indexes:
+            first_indexes[_NUMBERS.sub("#", message)] = index
+    indexes = sorted(first_indexes.values())
+    chosen = [index for index in indexes if records[index].level >= _ERROR] or [index for index in indexes if records[index].level]
     chosen = sorted(chosen, key=lambda index: -records[index].level)[:lines]
     room = min(lines - len(chosen), _CONTEXT if chosen else lines)
-    others = [index for index in places if index not in chosen and records[index].level < _ERROR]
+    others = [index for index in indexes if index not in chosen and records[index].level < _ERROR]
     chosen += others[-room:] if room > 0 else []
     return "\n".join(_shortened(mask(_message_of(records[index]))) for index in sorted(chosen))
 
@@ -91,9 +91,9 @@ def _records(text: str) -> List[_Record]:
 
 
 def _started(line: str) -> Optional[_Record]:
-    found = _HORAEDB.match(line) or _HORAEMETA.match(line)
-    if found:
-        level = _LEVELS.get(found.group("level").lower(), _OTHER)
+    match = _HORAEDB.match(line) or _HORAEMETA.match(line)
+    if match:
+        level = _LEVELS.get(match.group("level").lower(), _OTHER)
         return _Record(_PANIC if level == _ERROR and _LOGGED_PANIC.search(line) else level, [line], True)
     if _BARE_PANIC.match(line):
         return _Record(_PANIC, [line], True)
@@ -107,7 +107,7 @@ def _message_of(record: _Record) -> str:
         return ""
     if _HORAEMETA.match(first):
         # The other lines are always a stack.
-        return _of_horaemeta(first)
+        return _format_horaemeta_record(first)
     # HoraeDB quotes HoraeMeta's errors with their stack: a function, and a path in the next line.
     rest = [
         line
@@ -124,7 +124,7 @@ def _message_of(record: _Record) -> str:
     return line
 
 
-def _of_horaemeta(line: str) -> str:
+def _format_horaemeta_record(line: str) -> str:
     """Return HoraeMeta's record as text. It has tabs between its parts and JSON fields at its end.
 
     The field `error` has the cause, followed by a stack.
@@ -137,8 +137,8 @@ def _of_horaemeta(line: str) -> str:
     if not isinstance(fields, dict):
         return " ".join(parts)
     cause = str(fields.pop("error", "")).strip().split("\n", 1)[0]
-    more = ", ".join("%s=%s" % (key, str(value).split("\n", 1)[0]) for key, value in fields.items() if key != "errorVerbose")
-    return " ".join(parts[:-1]) + (": " + cause if cause else "") + (" (%s)" % more if more else "")
+    details = ", ".join("%s=%s" % (key, str(value).split("\n", 1)[0]) for key, value in fields.items() if key != "errorVerbose")
+    return " ".join(parts[:-1]) + (": " + cause if cause else "") + (" (%s)" % details if details else "")
 
 
 def _distinct_lines(text: str) -> List[str]:

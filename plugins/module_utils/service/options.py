@@ -15,7 +15,7 @@ def argument_spec() -> Dict[str, Any]:
     required: Dict[str, Any] = {"type": "str", "required": True}
     required_path: Dict[str, Any] = {"type": "path", "required": True}
 
-    def several(**options: Dict[str, Any]) -> Dict[str, Any]:
+    def list_of(**options: Dict[str, Any]) -> Dict[str, Any]:
         return {"type": "list", "elements": "dict", "default": [], "options": options}
 
     return {
@@ -56,18 +56,18 @@ def argument_spec() -> Dict[str, Any]:
         },
         "product": {"type": "str", "default": ""},
         "executable": path,
-        "packages": several(name=required, provides=required_path, unused_service=text),
-        "configs": several(name=required, content=required, secret={"type": "bool", "default": False, "no_log": False}),
+        "packages": list_of(name=required, provides=required_path, unused_service=text),
+        "configs": list_of(name=required, content=required, secret={"type": "bool", "default": False, "no_log": False}),
         "environment": {"type": "dict", "default": {}},
         "unit": text,
         "checks": {"type": "list", "elements": "list", "default": []},
-        "files": several(
+        "files": list_of(
             path=required_path,
             content=required,
             mode={"type": "str", "default": "0644"},
             apply={"type": "str", "choices": ["none", "sysusers", "tmpfiles"], "default": "none"},
         ),
-        "links": several(path=required_path, target=required),
+        "links": list_of(path=required_path, target=required),
         "state": {"type": "str", "choices": ["staged", "started", "restarted", "rerun", "stopped", "absent"], "default": "started"},
         "force": {"type": "bool", "default": False},
         "downgrade": {"type": "bool", "default": False},

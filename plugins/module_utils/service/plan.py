@@ -27,7 +27,7 @@ RESTARTED = "restarted"
 # The states that install a generation.
 INSTALLING = (STAGED, STARTED, RESTARTED)
 
-# The generation of a process without one. It was started before this collection replaced its unit.
+# Stands for the generation of a process that was started before this collection replaced its unit.
 FOREIGN = "unknown"
 
 
@@ -130,87 +130,87 @@ class Step:
 ACTIVATION = frozenset((Do.AGE, Do.SWITCH, Do.ENABLE, Do.RELOAD, Do.RESTART, Do.READY, Do.SETTLE))
 
 
-def stale(desired: Desired, found: Found) -> bool:
+def stale(desired: Desired, host_state: Found) -> bool:
     """Return True if the process needs a restart to match the desired state."""
-    return found.service.up and (found.service.running != desired.generation or not found.trusted or edited(desired, found))
+    return host_state.service.up and (host_state.service.running != desired.generation or not host_state.trusted or edited(desired, host_state))
 
 
-def edited(desired: Desired, found: Found) -> bool:
+def edited(desired: Desired, host_state: Found) -> bool:
     """Return True if files were edited by hand that the process reads at its start. It may have been restarted since."""
-    unit_edited = found.unit is not None and found.unit != desired.unit and generation_of(found.unit) == desired.generation
-    return unit_edited or any(d.kind == "edited" for d in found.damage)
+    unit_edited = host_state.unit is not None and host_state.unit != desired.unit and generation_of(host_state.unit) == desired.generation
+    return unit_edited or any(d.kind == "edited" for d in host_state.damage)
 
 
-def plan(desired: Desired, found: Found, state: str, force: bool = False, keep: int = 3) -> Tuple[Step, ...]:
-    """Return the steps from `found` to `desired`, none if they match. `state` is one of INSTALLING."""
-    prepare = [] if desired.staged else _outside(desired, found) + _generation(desired, found)
-    activate = [] if state == STAGED else _service(desired, found, state, force)
-    return tuple(prepare + activate + _prune(desired, found, prepare + activate, keep))
+def plan(desired: Desired, host_state: Found, state: str, force: bool = False, keep: int = 3) -> Tuple[Step, ...]:
+    """Return the steps from `host_state` to `desired`, none if they match. `state` is one of INSTALLING."""
+    prepare = [] if desired.staged else _outside(desired, host_state) + _generation(desired, host_state)
+    activate = [] if state == STAGED else _service(desired, host_state, state, force)
+    return tuple(prepare + activate + _prune(desired, host_state, prepare + activate, keep))
 
 
-def _outside(desired: Desired, found: Found) -> List[Step]:
-    steps = [Step(Do.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in found.leftovers]
-    if not found.recorded:
+def _outside(desired: Desired, host_state: Found) -> List[Step]:
+    steps = [Step(Do.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in host_state.leftovers]
+    if not host_state.recorded:
         steps.append(Step(Do.RECORD, "record the files outside of %s" % desired.root))
     # A sysusers.d file creates the group that owns everything else.
     ranked = sorted(desired.outside, key=lambda f: f.apply != "sysusers")
-    wrong = {d.name: d for d in found.outside}
-    for wanted in ranked:
-        if wanted.path in wrong:
-            steps.append(Step(Do.OUTSIDE, "%s %s" % (_verb(wrong[wanted.path]), wanted.path), wanted.path))
-    steps += [Step(Do.FORGET, "remove %s, which is no longer needed" % path, path) for path in found.unwanted]
-    if not found.root_ok:
+    wrong = {d.name: d for d in host_state.outside}
+    for file in ranked:
+        if file.path in wrong:
+            steps.append(Step(Do.OUTSIDE, "%s %s" % (_verb(wrong[file.path]), file.path), file.path))
+    steps += [Step(Do.FORGET, "remove %s, which is no longer needed" % path, path) for path in host_state.unwanted]
+    if not host_state.root_ok:
         steps.append(Step(Do.OWN, "set owner and mode of %s and of its generation" % desired.root))
     return steps
 
 
-def _generation(desired: Desired, found: Found) -> List[Step]:
+def _generation(desired: Desired, host_state: Found) -> List[Step]:
     steps = []
-    if desired.image and not found.image:
+    if desired.image and not host_state.image:
         steps.append(Step(Do.IMAGE, "fetch the image %s with %s" % (desired.image.reference, desired.image.engine)))
-    if desired.generation not in found.generations:
+    if desired.generation not in host_state.generations:
         steps.append(Step(Do.STAGE, "stage generation %s" % desired.generation))
     else:
         # Record this before the correction. After an interruption nothing else would show that the process may have read the edited file.
-        if edited(desired, found) and found.service.running == desired.generation and found.trusted:
+        if edited(desired, host_state) and host_state.service.running == desired.generation and host_state.trusted:
             steps.append(Step(Do.DISTRUST, "note that the running process may have read a file edited by hand"))
-        steps += [Step(Do.CORRECT, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in found.damage]
-    return steps + [Step(Do.LINK, "link %s" % path, path) for path in found.links]
+        steps += [Step(Do.CORRECT, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in host_state.damage]
+    return steps + [Step(Do.LINK, "link %s" % path, path) for path in host_state.links]
 
 
-def _service(desired: Desired, found: Found, state: str, force: bool) -> List[Step]:
-    service, wanted = found.service, desired.generation
-    replaced = found.unit != desired.unit or service.needs_reload
-    switch = [Step(Do.SWITCH, "switch %s to generation %s" % (desired.layout.unit, wanted))] if replaced else []
+def _service(desired: Desired, host_state: Found, state: str, force: bool) -> List[Step]:
+    service, generation = host_state.service, desired.generation
+    replaced = host_state.unit != desired.unit or service.needs_reload
+    switch = [Step(Do.SWITCH, "switch %s to generation %s" % (desired.layout.unit, generation))] if replaced else []
     enable = [] if service.enabled else [Step(Do.ENABLE, "enable %s" % desired.layout.service)]
-    read = [Step(Do.RELOAD, "reload systemd")]
-    ready = [Step(Do.READY, "wait until %s is ready" % desired.name), Step(Do.SETTLE, "make %s current" % wanted)]
-    in_place = switch + enable + (read if switch or enable else [])
+    reload = [Step(Do.RELOAD, "reload systemd")]
+    ready = [Step(Do.READY, "wait until %s is ready" % desired.name), Step(Do.SETTLE, "make %s current" % generation)]
+    in_place = switch + enable + (reload if switch or enable else [])
 
     if not service.up:
         return in_place + [Step(Do.RESTART, "start %s" % desired.layout.service, "start")] + ready
-    if stale(desired, found) or (force and state == RESTARTED):
+    if stale(desired, host_state) or (force and state == RESTARTED):
         if state == RESTARTED:
             age = Step(Do.AGE, "wait until the process is old enough to be restarted")
             return [age] + in_place + [Step(Do.RESTART, "restart %s" % desired.layout.service, "restart")] + ready
-        if service.running == wanted or generation_of(found.unit) == wanted:
+        if service.running == generation or generation_of(host_state.unit) == generation:
             return in_place
-        select = Step(Do.SELECT, "stage %s for the next restart; the process is left alone" % wanted, wanted)
-        return enable + (read if enable else []) + ([] if found.staged == wanted else [select])
-    if found.current != wanted:
+        select = Step(Do.SELECT, "stage %s for the next restart; the process is left alone" % generation, generation)
+        return enable + (reload if enable else []) + ([] if host_state.staged == generation else [select])
+    if host_state.current != generation:
         return in_place + ready
-    unselect = [] if found.staged is None else [Step(Do.UNSELECT, "drop the staged generation %s" % found.staged)]
+    unselect = [] if host_state.staged is None else [Step(Do.UNSELECT, "drop the staged generation %s" % host_state.staged)]
     return in_place + unselect
 
 
-def _prune(desired: Desired, found: Found, steps: List[Step], keep: int) -> List[Step]:
+def _prune(desired: Desired, host_state: Found, steps: List[Step], keep: int) -> List[Step]:
     """Remove old generations only in a run that changes something. Otherwise a lower `keep` alone would be a change."""
     if not steps:
         return []
-    used = {found.current, desired.generation}
+    used = {host_state.current, desired.generation}
     if not any(step.do is Do.SETTLE for step in steps):
-        used |= {found.previous, found.staged, found.service.running, generation_of(found.unit)}
-    spare = [g for g in found.generations if g not in used]
+        used |= {host_state.previous, host_state.staged, host_state.service.running, generation_of(host_state.unit)}
+    spare = [g for g in host_state.generations if g not in used]
     return [Step(Do.PRUNE, "remove generation %s" % g, g) for g in spare[: max(0, len(spare) - keep)]]
 
 

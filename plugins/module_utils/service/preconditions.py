@@ -26,38 +26,38 @@ class Listener(NamedTuple):
 
 def listeners(table: str) -> List[Listener]:
     """Return the listening sockets in /proc/net/tcp or tcp6."""
-    found = []
+    sockets = []
     for line in table.splitlines()[1:]:
         fields = line.split()
         if len(fields) > 9 and fields[3] == _LISTEN:
             address, port = fields[1].rsplit(":", 1)
-            found.append(Listener(_address(address), int(port, 16), fields[9]))
-    return found
+            sockets.append(Listener(_address(address), int(port, 16), fields[9]))
+    return sockets
 
 
 def overlap(bind: str, other: str) -> bool:
     """Return True if two sockets with these addresses can't use the same port."""
-    return bind == other or _everything(bind) or _everything(other)
+    return bind == other or _is_wildcard(bind) or _is_wildcard(other)
 
 
-def space(host: Host, wanted: Dict[str, int]) -> None:
-    """Refuse if there isn't enough space. `wanted`: path -> bytes. A full file system can also prevent a rollback."""
-    short = [(path, host.free(path), size) for path, size in wanted.items() if host.free(path) < size]
+def space(host: Host, needed_space: Dict[str, int]) -> None:
+    """Refuse if there isn't enough space. `needed_space`: path -> bytes. A full file system can also prevent a rollback."""
+    short = [(path, host.free(path), size) for path, size in needed_space.items() if host.free(path) < size]
     if short:
         raise Refused(
-            "; ".join("%s has %s free, but %s are needed. Free some space there" % (p, _size(free), _size(size)) for p, free, size in short)
+            "; ".join("%s has %s free, but %s are needed. Free some space there" % (p, _format_size(free), _format_size(size)) for p, free, size in short)
         )
 
 
-def strangers(host: Host, layout: Layout, found: Found) -> None:
+def strangers(host: Host, layout: Layout, host_state: Found) -> None:
     """Refuse to replace units and masks that this collection hasn't created."""
     target = host.target(layout.unit)
     if target is not None:
-        what = (
+        problem = (
             "masked (`systemctl unmask %s` undoes that)" % layout.service if target == "/dev/null" else "a link to %s: remove it" % target
         )
-        raise Refused("%s is %s." % (layout.unit, what))
-    if found.unit is not None and found.current is None and generation_of(found.unit) is None:
+        raise Refused("%s is %s." % (layout.unit, problem))
+    if host_state.unit is not None and host_state.current is None and generation_of(host_state.unit) is None:
         raise Refused(
             "%s exists but wasn't installed by this collection, which doesn't take over existing daemons. If it is no longer needed, remove it: "
             "systemctl disable --now %s; rm %s"
@@ -65,14 +65,14 @@ def strangers(host: Host, layout: Layout, found: Found) -> None:
         )
 
 
-def ports(host: Host, wanted: Sequence[int], bind: str) -> None:
+def ports(host: Host, needed_ports: Sequence[int], bind: str) -> None:
     """Refuse if another process uses a port that the daemon needs. The message names the process."""
     tables = [(host.read("/proc/net/%s" % name) or b"").decode() for name in ("tcp", "tcp6")]
-    taken = [one for table in tables for one in listeners(table) if one.port in wanted and overlap(bind, one.address)]
+    taken = [listener for table in tables for listener in listeners(table) if listener.port in needed_ports and overlap(bind, listener.address)]
     if taken:
-        holders = _holders(host, {one.inode for one in taken})
+        holders = _holders(host, {listener.inode for listener in taken})
         lines = sorted(
-            {"port %d is held by %s" % (one.port, holders.get(one.inode, "an unknown process")) for one in taken}
+            {"port %d is held by %s" % (listener.port, holders.get(listener.inode, "an unknown process")) for listener in taken}
         )
         raise Refused("%s: stop that process, or give the daemon another port." % "; ".join(lines))
 
@@ -108,9 +108,9 @@ def _address(text: str) -> str:
     return str(mapped or address)
 
 
-def _everything(address: str) -> bool:
+def _is_wildcard(address: str) -> bool:
     return address in ("0.0.0.0", "::", "")
 
 
-def _size(size: int) -> str:
+def _format_size(size: int) -> str:
     return "%.1f MiB" % (size / float(1 << 20))

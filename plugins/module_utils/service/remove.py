@@ -100,6 +100,6 @@ def kept_directories(host: Host, layout: Layout, links: Sequence[Tuple[str, str]
 
 
 def _systemctl(host: Host, *argv: str) -> None:
-    ran = host.run(["systemctl", *argv], limit=_STOP_LIMIT)
-    if ran.rc != 0:
-        raise Refused("`systemctl %s` failed with exit status %d: %s" % (" ".join(argv), ran.rc, ran.output))
+    result = host.run(["systemctl", *argv], limit=_STOP_LIMIT)
+    if result.rc != 0:
+        raise Refused("`systemctl %s` failed with exit status %d: %s" % (" ".join(argv), result.rc, result.output))

@@ -44,7 +44,7 @@ _NOTHING: Dict[str, Any] = {
 def run(host: Host, options: Mapping[str, Any], check_mode: bool = False, with_diff: bool = False) -> Dict[str, Any]:
     """Return the result, with `failed` and `msg` if a new generation didn't get ready. Raises Refused if nothing was switched."""
     if options["state"] in ("stopped", "absent"):
-        return _take_away(host, options, check_mode, with_diff)
+        return _stop_or_remove(host, options, check_mode, with_diff)
     if options["state"] == "rerun":
         return _rerun(host, options, check_mode)
     return _converge(host, service_spec.from_options(options), options, check_mode, with_diff)
@@ -64,42 +64,42 @@ def activate(host: Host, options: Mapping[str, Any], generation: str, check_mode
 
 
 def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
-    found = inspect.found(host, desired)
-    steps = plan.plan(desired, found, options["state"], options["force"], options["keep"])
+    host_state = inspect.found(host, desired)
+    steps = plan.plan(desired, host_state, options["state"], options["force"], options["keep"])
     packages = _packages(host, options)
     if not steps and not packages:
-        return outcome(host, desired, found, steps)
+        return outcome(host, desired, host_state, steps)
 
     # Only import these for a run that changes something, because it takes time.
     from ansible_collections.horaedb.cluster.plugins.module_utils.common import redact
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import diff, preconditions
 
-    preconditions.strangers(host, desired.layout, found)
-    lacks_binary = _lacks_binary(desired, found) and not found.twin
-    _refuse(host, options, desired, found, steps, lacks_binary)
+    preconditions.strangers(host, desired.layout, host_state)
+    lacks_binary = _lacks_binary(desired, host_state) and not host_state.twin
+    _refuse(host, options, desired, host_state, steps, lacks_binary)
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
-    result = {"diff": diff.diff(host, desired, found, steps, redactor)} if with_diff else {}
+    result = {"diff": diff.diff(host, desired, host_state, steps, redactor)} if with_diff else {}
     if check_mode:
-        foreseen = ["install package %s" % name for name in packages] + [step.words for step in steps]
-        return dict(outcome(host, desired, found, steps), changed=True, steps=foreseen, **result)
+        planned_steps = ["install package %s" % name for name in packages] + [step.words for step in steps]
+        return dict(outcome(host, desired, host_state, steps), changed=True, steps=planned_steps, **result)
     needs = ["packages"] if packages else []
     if lacks_binary and not options["binary"].get("path"):
         needs.append("binary")
-    if not found.image and options["image"].get("archive") and not options["image"].get("path"):
+    if not host_state.image and options["image"].get("archive") and not options["image"].get("path"):
         needs.append("image")
     if needs:
         return dict(_NOTHING, needs=needs, packages=packages)
-    done = dict(_carry_out(host, options, desired, found, steps, redactor), **result)
-    if not any(step.do is Do.SELECT for step in steps) or done["running"] is not None:
-        return done
+    first_run = dict(_carry_out(host, options, desired, host_state, steps, redactor), **result)
+    if not any(step.do is Do.SELECT for step in steps) or first_run["running"] is not None:
+        return first_run
     # The process was left running, but has died since, for example in a crash loop. There is no need to wait for a rolling
     # restart, and the staged generation may fix the cause.
-    then = _converge(host, desired, options, check_mode, False)
-    return dict(then, changed=True, steps=done["steps"] + then["steps"], before=done["before"], **result)
+    second_run = _converge(host, desired, options, check_mode, False)
+    return dict(second_run, changed=True, steps=first_run["steps"] + second_run["steps"], before=first_run["before"], **result)
 
 
 def _carry_out(
-    host: Host, options: Mapping[str, Any], desired: Desired, found: Found, steps: Tuple[Step, ...], redactor: Any
+    host: Host, options: Mapping[str, Any], desired: Desired, host_state: Found, steps: Tuple[Step, ...], redactor: Any
 ) -> Dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import image
     from ansible_collections.horaedb.cluster.plugins.module_utils.service.apply import RolledBack, Transaction, Waits
@@ -108,7 +108,7 @@ def _carry_out(
     transaction = Transaction(
         host=host,
         desired=desired,
-        found=found,
+        found=host_state,
         waits=Waits(options["ready_timeout"], options["rollback_timeout"], options["min_age"], options["crashes"], options["lines"]),
         new_watch=lambda: Watch(host, desired.layout, options.get("log") or "", redactor),
         new_wait=lambda: _until_ready(options),
@@ -134,7 +134,7 @@ def _carry_out(
         changed=bool(transaction.done) or bool(failure),
         steps=transaction.done,
         version=redactor.mask(transaction.version or result["version"]),
-        before=_in_use(host, desired, found),
+        before=_in_use(host, desired, host_state),
         started="start" in _verbs(steps) and not failure,
         restarted="restart" in _verbs(steps) and not failure,
     )
@@ -169,17 +169,17 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
     remove.carry_out(host, layout, service, steps[-1:], options["min_age"])
     try:
         watch.until_ready(generation, until, options["ready_timeout"], options["crashes"], True)
-    except NotReady as missing:
+    except NotReady as error:
         message = "%s was restarted with its current version: %s. systemd keeps restarting it. From its log:\n%s" % (
             layout.service,
-            missing,
+            error,
             watch.log_tail(options["lines"]),
         )
-        raise Refused(redactor.mask(message)) from missing
+        raise Refused(redactor.mask(message)) from error
     return dict(result, restarted=True)
 
 
-def _take_away(host: Host, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
+def _stop_or_remove(host: Host, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import remove
 
     layout = Layout(options["name"], service_spec.root_of(options))
@@ -215,11 +215,11 @@ def _wait_stopped(host: Host, layout: Layout, new_wait: Callable[[], Any], timeo
 
     def poll(elapsed: float) -> Optional[str]:
         nonlocal until, early
-        ends = inspect.service(host, layout).active not in ("inactive", "failed")
-        if ends and (early or elapsed < _SLOW_STOP):
+        is_stopping = inspect.service(host, layout).active not in ("inactive", "failed")
+        if is_stopping and (early or elapsed < _SLOW_STOP):
             return "it is still stopping"
         missing: Optional[str] = until.poll(elapsed)
-        if missing is None and ends:
+        if missing is None and is_stopping:
             until, early = new_wait(), True
             return "it is still stopping"
         return missing
@@ -230,49 +230,49 @@ def _wait_stopped(host: Host, layout: Layout, new_wait: Callable[[], Any], timeo
     until.stopped()
 
 
-def outcome(host: Looking, desired: Desired, found: Found, steps: Tuple[Step, ...]) -> Dict[str, Any]:
+def outcome(host: Looking, desired: Desired, host_state: Found, steps: Tuple[Step, ...]) -> Dict[str, Any]:
     """Return the module's result for the present state of the host."""
-    known = inspect.manifest(host, desired.directory)
+    manifest = inspect.manifest(host, desired.directory)
     return dict(
         _NOTHING,
         changed=bool(steps),
         generation=desired.generation,
-        running=found.service.running,
-        current=found.current,
-        previous=found.previous,
-        staged=found.staged,
-        stale=plan.stale(desired, found),
-        differs=inspect.differences(host, desired, found.current),
-        damaged=bool(found.damage) or not found.image,
-        version=str(known.get("version", "")),
-        before=_in_use(host, desired, found),
-        after=_in_use(host, desired, found),
+        running=host_state.service.running,
+        current=host_state.current,
+        previous=host_state.previous,
+        staged=host_state.staged,
+        stale=plan.stale(desired, host_state),
+        differs=inspect.differences(host, desired, host_state.current),
+        damaged=bool(host_state.damage) or not host_state.image,
+        version=str(manifest.get("version", "")),
+        before=_in_use(host, desired, host_state),
+        after=_in_use(host, desired, host_state),
     )
 
 
-def _in_use(host: Looking, desired: Desired, found: Found) -> Dict[str, Any]:
+def _in_use(host: Looking, desired: Desired, host_state: Found) -> Dict[str, Any]:
     """Return the last generation that was ready, and the version output of its binary. Empty if there is none."""
-    if found.current is None:
+    if host_state.current is None:
         return {}
-    known = inspect.manifest(host, desired.layout.generation(found.current))
-    return {"generation": found.current, "version": str(known.get("version", ""))}
+    manifest = inspect.manifest(host, desired.layout.generation(host_state.current))
+    return {"generation": host_state.current, "version": str(manifest.get("version", ""))}
 
 
-def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, found: Found, steps: Tuple[Step, ...], lacks_binary: bool) -> None:
+def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state: Found, steps: Tuple[Step, ...], lacks_binary: bool) -> None:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import preconditions
     from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import not_older
 
     kinds = {step.do for step in steps}
     # A new generation is tested and compared when it is staged.
-    if not options["downgrade"] and desired.generation in found.generations:
-        known = inspect.manifest(host, desired.directory)
-        not_older(desired.name, str(known.get("version", "")), str(_in_use(host, desired, found).get("version", "")))
+    if not options["downgrade"] and desired.generation in host_state.generations:
+        manifest = inspect.manifest(host, desired.directory)
+        not_older(desired.name, str(manifest.get("version", "")), str(_in_use(host, desired, host_state).get("version", "")))
     # A staged generation may be started when the daemon is already stopped. It is then too late to refuse.
-    wanted = dict.fromkeys(options["paths"], options["space"]) if kinds & {Do.RESTART, Do.SELECT} else {}
-    if Do.STAGE in kinds or found.damage:
-        wanted[desired.root] = options["space"] + ((options["binary"].get("size") or 0) if lacks_binary else 0)
-    preconditions.space(host, wanted)
-    if "start" in _verbs(steps) and found.service.active in ("inactive", "failed"):
+    needed_space = dict.fromkeys(options["paths"], options["space"]) if kinds & {Do.RESTART, Do.SELECT} else {}
+    if Do.STAGE in kinds or host_state.damage:
+        needed_space[desired.root] = options["space"] + ((options["binary"].get("size") or 0) if lacks_binary else 0)
+    preconditions.space(host, needed_space)
+    if "start" in _verbs(steps) and host_state.service.active in ("inactive", "failed"):
         preconditions.ports(host, options["ports"], options["bind"])
 
 
@@ -288,11 +288,11 @@ def _packages(host: Host, options: Mapping[str, Any]) -> List[str]:
     return list(missing.values())
 
 
-def _lacks_binary(desired: Desired, found: Found) -> bool:
+def _lacks_binary(desired: Desired, host_state: Found) -> bool:
     if desired.binary is None:
         return False
     name = desired.binary.name
-    return desired.generation not in found.generations or any(d.name == name and d.kind != "attributes" for d in found.damage)
+    return desired.generation not in host_state.generations or any(d.name == name and d.kind != "attributes" for d in host_state.damage)
 
 
 def _verbs(steps: Tuple[Step, ...]) -> List[str]:
@@ -303,15 +303,15 @@ def _until_ready(options: Mapping[str, Any]) -> Any:
     return _until(options, "ready", options.get("protection"))
 
 
-def _until(options: Mapping[str, Any], what: str, protection: Optional[Mapping[str, Any]] = None) -> Any:
-    if not options.get(what):
+def _until(options: Mapping[str, Any], option: str, protection: Optional[Mapping[str, Any]] = None) -> Any:
+    if not options.get(option):
         return None
     from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import waits
 
     try:
-        return waits.until_ready(options[what], protection)
+        return waits.until_ready(options[option], protection)
     except ValueError as error:
-        raise Refused("%s: %s" % (what, error)) from error
+        raise Refused("%s: %s" % (option, error)) from error
 
 
 def _until_protected(protection: Mapping[str, Any]) -> Any:

@@ -205,8 +205,8 @@ def environment_file(environment: Sequence[Tuple[str, str]]) -> str:
 
 def generation_of(unit: Optional[str]) -> Optional[str]:
     """Return the generation that a unit names; None if the unit isn't from this collection."""
-    found = _MARKED.search(unit or "")
-    return found.group(1) if found else None
+    match = _MARKED.search(unit or "")
+    return match.group(1) if match else None
 
 
 def place_of(unit: str) -> Tuple[str, ...]:
@@ -217,10 +217,10 @@ def place_of(unit: str) -> Tuple[str, ...]:
 
 def sha256_of(checksum: str, variable: str) -> str:
     """Return the digest in a `sha256:<hex>` reference."""
-    found = _SHA256.match(checksum.strip().lower())
-    if not found:
+    match = _SHA256.match(checksum.strip().lower())
+    if not match:
         raise Refused("%s is %r; it has to be sha256: followed by the 64 hex digits that `sha256sum FILE` prints." % (variable, checksum))
-    return found.group(1)
+    return match.group(1)
 
 
 def from_options(options: Mapping[str, Any]) -> Desired:
@@ -241,7 +241,7 @@ def from_options(options: Mapping[str, Any]) -> Desired:
     if image and "@image@" not in unit:
         raise Refused("unit: the text of %s must name the image that it runs as @image@." % layout.service)
     configs = tuple((_plain(c["name"], "configs"), c["content"]) for c in options.get("configs") or ())
-    _distinct([c for c, _content in configs] + [MANIFEST, ENVIRONMENT, layout.service] + ([binary.name] if binary else []))
+    _refuse_duplicates([c for c, _content in configs] + [MANIFEST, ENVIRONMENT, layout.service] + ([binary.name] if binary else []))
     return Desired(
         name=name,
         root=layout.root,
@@ -267,7 +267,7 @@ def from_generation(layout: Layout, generation: str, unit: str) -> Desired:
 
 
 def root_of(options: Mapping[str, Any]) -> str:
-    root = _absolute(options["root"], "root")
+    root = _absolute_path(options["root"], "root")
     # `absent` removes everything below the root, so each daemon needs its own.
     if root.count("/") < 2:
         raise Refused("root is %s; it has to be a directory of this daemon's own, such as /opt/%s." % (root, options["name"]))
@@ -276,12 +276,12 @@ def root_of(options: Mapping[str, Any]) -> str:
 
 def outside_of(options: Mapping[str, Any]) -> Tuple[Outside, ...]:
     return tuple(
-        Outside(_absolute(f["path"], "files"), f["content"], int(str(f["mode"]), 8), f["apply"]) for f in options.get("files") or ()
+        Outside(_absolute_path(f["path"], "files"), f["content"], int(str(f["mode"]), 8), f["apply"]) for f in options.get("files") or ()
     )
 
 
 def links_of(options: Mapping[str, Any]) -> Tuple[Tuple[str, str], ...]:
-    return tuple((_absolute(link["path"], "links"), link["target"]) for link in options.get("links") or ())
+    return tuple((_absolute_path(link["path"], "links"), link["target"]) for link in options.get("links") or ())
 
 
 def _binary(option: Optional[Mapping[str, Any]]) -> Optional[Binary]:
@@ -306,7 +306,7 @@ def _image(option: Optional[Mapping[str, Any]]) -> Optional[Image]:
         engine = container.engine_of(option["engine"]).name
     except ValueError as error:
         raise Refused("image.engine: %s." % error) from None
-    return Image(engine, reference, _absolute(option["program"], "image.program"), tuple(option.get("version_command") or ()))
+    return Image(engine, reference, _absolute_path(option["program"], "image.program"), tuple(option.get("version_command") or ()))
 
 
 def _environment(environment: Mapping[str, Any]) -> Tuple[Tuple[str, str], ...]:
@@ -333,15 +333,15 @@ def _plain(name: str, option: str) -> str:
     return name
 
 
-def _absolute(path: str, option: str) -> str:
+def _absolute_path(path: str, option: str) -> str:
     # The same directory with and without a final slash must not count as two.
-    single = re.sub("/+", "/", path).rstrip("/")
-    if not path.startswith("/") or posixpath.normpath(single) != single:
+    normalized = re.sub("/+", "/", path).rstrip("/")
+    if not path.startswith("/") or posixpath.normpath(normalized) != normalized:
         raise Refused("%s: %r has to be an absolute path without . and .. in it." % (option, path))
-    return single
+    return normalized
 
 
-def _distinct(names: Sequence[str]) -> None:
-    twice = sorted({n for n in names if names.count(n) > 1})
-    if twice:
-        raise Refused("configs: %s is already the name of another file in the generation." % ", ".join(twice))
+def _refuse_duplicates(names: Sequence[str]) -> None:
+    duplicates = sorted({n for n in names if names.count(n) > 1})
+    if duplicates:
+        raise Refused("configs: %s is already the name of another file in the generation." % ", ".join(duplicates))

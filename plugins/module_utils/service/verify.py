@@ -38,13 +38,13 @@ def version(host: Host, desired: Desired, directory: str) -> str:
         return ""
     path = posixpath.join(directory, desired.binary.name)
     # The service user must be able to run it.
-    ran = host.run_as(desired.user, desired.group, [path, *desired.binary.version_command], VERSION_LIMIT)
-    if ran.rc != 0:
+    result = host.run_as(desired.user, desired.group, [path, *desired.binary.version_command], VERSION_LIMIT)
+    if result.rc != 0:
         raise Refused(
             "%s doesn't run on this host: %s Nothing was switched; the new binary was removed again."
-            % (desired.binary.name, explain(ran, path, _noexec, os.uname().machine))
+            % (desired.binary.name, explain(result, path, _is_noexec, os.uname().machine))
         )
-    return _named(desired, version_text(ran.out.strip() or ran.err.strip(), desired.binary.sha256), desired.binary.version_command)
+    return _named(desired, version_text(result.out.strip() or result.err.strip(), desired.binary.sha256), desired.binary.version_command)
 
 
 def _named(desired: Desired, output: str, command: Sequence[str]) -> str:
@@ -65,13 +65,13 @@ def not_older(name: str, version_: str, in_use: str) -> None:
         )
 
 
-def explain(ran: Ran, path: str, noexec: Callable[[str], bool], machine: str) -> str:
+def explain(result: Ran, path: str, noexec: Callable[[str], bool], machine: str) -> str:
     """Return the loader's error and its meaning."""
-    output = ran.output.replace(posixpath.dirname(path) + "/", "")
+    output = result.output.replace(posixpath.dirname(path) + "/", "")
     newer = _NEWER_LIBC.search(output)
     if newer:
-        wants = newer.group(1)
-        return "%s. It was built for a newer system (%s) than this one: use a binary built on this release or an older one." % (output, wants)
+        required_version = newer.group(1)
+        return "%s. It was built for a newer system (%s) than this one: use a binary built on this release or an older one." % (output, required_version)
     library = _NO_LIBRARY.search(output)
     if library:
         return "%s. Install the package that has %s, or use a binary that doesn't need it." % (output, library.group(1))
@@ -84,13 +84,13 @@ def explain(ran: Ran, path: str, noexec: Callable[[str], bool], machine: str) ->
             "%s. Its filesystem isn't mounted noexec, so the service user may not pass one of the directories above it, or SELinux or AppArmor "
             "forbids it: `namei -l %s`." % (output, posixpath.dirname(posixpath.dirname(path)))
         )
-    if "No such file or directory" in output and ran.rc == CANNOT_RUN:
+    if "No such file or directory" in output and result.rc == CANNOT_RUN:
         return "%s. The file exists, but its loader is missing: it was built for a different C library." % output
-    if ran.rc == TIMED_OUT:
+    if result.rc == TIMED_OUT:
         return "it timed out after %g s." % VERSION_LIMIT
-    if ran.rc == CANNOT_RUN:
+    if result.rc == CANNOT_RUN:
         return "%s." % output
-    return "exit status %d: %s." % (ran.rc, output or "it printed nothing")
+    return "exit status %d: %s." % (result.rc, output or "it printed nothing")
 
 
 def unit(host: Host, desired: Desired, directory: str) -> None:
@@ -99,36 +99,36 @@ def unit(host: Host, desired: Desired, directory: str) -> None:
     host.mkdir(posixpath.dirname(scratch), 0o750, desired.group)
     text = desired.fill(desired.unit_text, directory)
     host.write(scratch, text.encode(), 0o640, desired.group)
-    ran = host.run(["systemd-analyze", "verify", "--man=no", scratch], limit=CHECK_LIMIT)
+    result = host.run(["systemd-analyze", "verify", "--man=no", scratch], limit=CHECK_LIMIT)
     host.remove(posixpath.dirname(scratch))
-    lines = [line for line in ran.output.splitlines() if desired.layout.service in line]
-    if ran.rc != 0 and not all(map(_IGNORED.search, lines)):
+    lines = [line for line in result.output.splitlines() if desired.layout.service in line]
+    if result.rc != 0 and not all(map(_IGNORED.search, lines)):
         raise Refused("systemd refuses the unit %s: %s" % (desired.layout.service, "; ".join(lines)))
-    lost = list(_lost(text, [line for line in lines if "verify/%s:" % desired.layout.service in line]))
-    if lost:
+    ignored = list(_lost(text, [line for line in lines if "verify/%s:" % desired.layout.service in line]))
+    if ignored:
         raise Refused(
             "systemd would ignore %s in the unit %s. Correct the variable that sets it, such as horaedb_service_options."
-            % ("; ".join(lost), desired.layout.service)
+            % ("; ".join(ignored), desired.layout.service)
         )
 
 
 def _lost(unit_text: str, reported: Sequence[str]) -> Iterator[str]:
     """Return the operator's lines that systemd would ignore. Older versions of systemd may also ignore lines of our sandbox, which is accepted."""
     lines = unit_text.split("\n")
-    for found in filter(None, map(_IGNORED.search, reported)):
-        number = int(found.group(1))
+    for match in filter(None, map(_IGNORED.search, reported)):
+        number = int(match.group(1))
         if FURTHER in lines[: number - 1]:
-            yield "%s (%s)" % (lines[number - 1], found.group(2))
+            yield "%s (%s)" % (lines[number - 1], match.group(2))
 
 
 def checks(host: Host, desired: Desired, directory: str) -> None:
     """Run the caller's commands on the new files. Raises Refused if one of them fails."""
     for argv in desired.checks:
-        ran = host.run([desired.fill(word, directory) for word in argv], limit=CHECK_LIMIT)
-        if ran.rc != 0:
-            output = ran.output.replace(directory, desired.directory)
-            raise Refused("`%s` refuses the new configuration (exit status %d): %s" % (" ".join(argv), ran.rc, output))
+        result = host.run([desired.fill(word, directory) for word in argv], limit=CHECK_LIMIT)
+        if result.rc != 0:
+            output = result.output.replace(directory, desired.directory)
+            raise Refused("`%s` refuses the new configuration (exit status %d): %s" % (" ".join(argv), result.rc, output))
 
 
-def _noexec(path: str) -> bool:
+def _is_noexec(path: str) -> bool:
     return bool(os.statvfs(path).f_flag & os.ST_NOEXEC)

@@ -29,7 +29,7 @@ _TAIL = 8 << 20
 
 
 class NotReady(Failure):
-    """The service isn't ready. The text contains what is missing."""
+    """The service isn't ready. The text contains the reason."""
 
     kind = "daemon.not_ready"
 
@@ -51,29 +51,29 @@ class Watch:
     def until_ready(self, generation: str, until: Optional[Wait], timeout: float, crashes: int, restarted: bool) -> None:
         """Wait until the service is ready. Raises NotReady. `restarted`: ignore the process that ran before."""
         base = self._before.restarts
-        dead, dying, missing = None, "", None
+        dead, crash_output, missing = None, "", None
         while True:
-            now = read_service(self._host, self._layout)
-            fresh = not restarted or now.invocation != self._before.invocation
+            service = read_service(self._host, self._layout)
+            fresh = not restarted or service.invocation != self._before.invocation
             elapsed = self._host.monotonic() - self._began
-            if now.active == "failed" and (fresh or elapsed > _JOB_TAKEN):
-                raise NotReady("the service failed (%s)" % _death(now))
+            if service.active == "failed" and (fresh or elapsed > _JOB_TAKEN):
+                raise NotReady("the service failed (%s)" % _exit_reason(service))
             # If the service was crashing, systemd continues its count after a restart. Otherwise the count begins at zero.
-            base = base if now.restarts >= base else 0
+            base = base if service.restarts >= base else 0
             # Keep these now: after the next start systemd has no cause of death, and the new output hides the output of the crash.
-            if fresh and not now.up and now.died_of:
-                dead, dying = now, self._written()
-            if fresh and crashes and now.restarts - base >= crashes:
-                self._dying = dying
+            if fresh and not service.up and service.died_of:
+                dead, crash_output = service, self._written()
+            if fresh and crashes and service.restarts - base >= crashes:
+                self._dying = crash_output
                 unready = "; " + missing if missing and until else ""
-                raise NotReady("the process died %d times in %.0f s (%s)%s" % (now.restarts - base, elapsed, _death(dead or now), unready))
+                raise NotReady("the process died %d times in %.0f s (%s)%s" % (service.restarts - base, elapsed, _exit_reason(dead or service), unready))
             # Check even if there is no process, because its shards may need protection.
-            missing = until.poll(elapsed) if until else self._young(now)
-            wrong = _state(now, generation, fresh) or missing
-            if wrong is None:
+            missing = until.poll(elapsed) if until else self._young(service)
+            problem = _state(service, generation, fresh) or missing
+            if problem is None:
                 return
             if elapsed >= timeout:
-                raise NotReady("it was not ready within %g s: %s%s" % (timeout, wrong, "; it died of " + now.died_of if now.died_of else ""))
+                raise NotReady("it was not ready within %g s: %s%s" % (timeout, problem, "; it died of " + service.died_of if service.died_of else ""))
             self._host.sleep(min(_INTERVAL, max(_SOONEST, elapsed / 4)))
 
     def log_tail(self, lines: int) -> str:
@@ -88,21 +88,21 @@ class Watch:
     def _written(self) -> str:
         return self._host.tail(self._log, self._offset, _TAIL).decode(errors="replace") if self._log else ""
 
-    def _young(self, now: Service) -> Optional[str]:
-        return None if now.started and self._host.monotonic() - now.started >= _SETTLED else "the process has only just been started"
+    def _young(self, service: Service) -> Optional[str]:
+        return None if service.started and self._host.monotonic() - service.started >= _SETTLED else "the process has only just been started"
 
 
-def _state(now: Service, generation: str, fresh: bool) -> Optional[str]:
+def _state(service: Service, generation: str, fresh: bool) -> Optional[str]:
     if not fresh:
         return "the old process is still there"
-    if not now.up:
-        return "there is no process (%s)" % now.sub
-    if now.running != generation:
-        return "the process is of generation %s, not %s" % (now.running, generation)
-    if now.active not in ("active", "reloading"):
-        return "systemd calls it %s (%s)" % (now.active, now.sub)
+    if not service.up:
+        return "there is no process (%s)" % service.sub
+    if service.running != generation:
+        return "the process is of generation %s, not %s" % (service.running, generation)
+    if service.active not in ("active", "reloading"):
+        return "systemd calls it %s (%s)" % (service.active, service.sub)
     return None
 
 
-def _death(now: Service) -> str:
-    return ", ".join(part for part in (now.died_of, now.result if now.result not in ("", "success") else "") if part) or "no reason known"
+def _exit_reason(service: Service) -> str:
+    return ", ".join(part for part in (service.died_of, service.result if service.result not in ("", "success") else "") if part) or "no reason known"

@@ -52,8 +52,8 @@ class Broken(Failure):
 
     kind = "storage.broken"
 
-    def __init__(self, step: RequestStep, why: str) -> None:
-        super().__init__(why)
+    def __init__(self, step: RequestStep, message: str) -> None:
+        super().__init__(message)
         self.step = step
 
 
@@ -73,31 +73,31 @@ def without_login(address: str) -> str:
 
 def reach(host: str, port: int, timeout: float) -> socket.socket:
     """Connect to the first address of `host` that accepts a TCP connection. Raises Broken."""
-    end = time.monotonic() + timeout
-    failed: Optional[OSError] = None
+    deadline = time.monotonic() + timeout
+    last_error: Optional[OSError] = None
     for family, kind, protocol, _name, address in _addresses(host, port, timeout):
-        wire = socket.socket(family, kind, protocol)
+        sock = socket.socket(family, kind, protocol)
         try:
-            wire.settimeout(max(0.001, end - time.monotonic()))
-            wire.connect(address)
-            wire.settimeout(timeout)
-            return wire
+            sock.settimeout(max(0.001, deadline - time.monotonic()))
+            sock.connect(address)
+            sock.settimeout(timeout)
+            return sock
         except OSError as error:
-            wire.close()
-            failed = error
-    raise Broken(RequestStep.CONNECT, reason(failed, timeout) if failed else "it has no address")
+            sock.close()
+            last_error = error
+    raise Broken(RequestStep.CONNECT, reason(last_error, timeout) if last_error else "it has no address")
 
 
 def _addresses(host: str, port: int, timeout: float) -> Any:
     """Call getaddrinfo with a time limit, because a resolver that doesn't answer must not delay a deployment."""
 
-    def look() -> Any:
+    def resolve() -> Any:
         try:
             return socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
         except (OSError, UnicodeError) as error:
             return error
 
-    resolved = at_once({host: look}, timeout).get(host)
+    resolved = at_once({host: resolve}, timeout).get(host)
     if resolved is None:
         raise Broken(RequestStep.NAME, "no resolver answered within %g s" % timeout)
     if isinstance(resolved, Exception):
@@ -108,53 +108,53 @@ def _addresses(host: str, port: int, timeout: float) -> Any:
 def connect(host: str, port: int, secure: bool, proxy: Optional[Proxy], timeout: float) -> socket.socket:
     """Return a connection to `host` that is ready for a request, through the proxy if there is one. Raises Broken."""
     if proxy is None:
-        wire = reach(host, port, timeout)
+        sock = reach(host, port, timeout)
     else:
         try:
-            wire = reach(proxy.host, proxy.port, timeout)
+            sock = reach(proxy.host, proxy.port, timeout)
             if secure:
-                _open_tunnel(wire, host, port, proxy, timeout)
+                _open_tunnel(sock, host, port, proxy, timeout)
         except Broken as error:
             raise Broken(RequestStep.PROXY, str(error)) from None
-    return _start_tls(wire, host) if secure else wire
+    return _start_tls(sock, host) if secure else sock
 
 
-def _open_tunnel(wire: socket.socket, host: str, port: int, proxy: Proxy, timeout: float) -> None:
+def _open_tunnel(sock: socket.socket, host: str, port: int, proxy: Proxy, timeout: float) -> None:
     target = "[%s]:%d" % (host, port) if ":" in host else "%s:%d" % (host, port)
     headers = {"host": target, **proxy.headers}
     try:
-        wire.sendall("\r\n".join(["CONNECT %s HTTP/1.1" % target, *map("%s: %s".__mod__, headers.items()), "", ""]).encode())
-        response = http.client.HTTPResponse(wire, method="CONNECT")
+        sock.sendall("\r\n".join(["CONNECT %s HTTP/1.1" % target, *map("%s: %s".__mod__, headers.items()), "", ""]).encode())
+        response = http.client.HTTPResponse(sock, method="CONNECT")
         response.begin()
     except (OSError, http.client.HTTPException) as error:
-        wire.close()
+        sock.close()
         raise Broken(RequestStep.PROXY, reason(error, timeout)) from error
     if response.status != 200:
-        wire.close()
+        sock.close()
         raise Broken(RequestStep.PROXY, "HTTP %d %s" % (response.status, response.reason))
 
 
-def _start_tls(wire: socket.socket, host: str) -> ssl.SSLSocket:
+def _start_tls(sock: socket.socket, host: str) -> ssl.SSLSocket:
     """Start TLS and check the certificate as HoraeDB does. Raises Broken."""
     roots = trust.mozilla_roots()
     if not roots:
-        wire.close()
+        sock.close()
         raise Broken(RequestStep.ROOTS, "the host has no root certificates")
     try:
-        return trust.context_of(roots).wrap_socket(wire, server_hostname=host)
+        return trust.context_of(roots).wrap_socket(sock, server_hostname=host)
     except ssl.SSLCertVerificationError as error:
         step = RequestStep.ISSUER if error.verify_code in _UNKNOWN_ISSUER else RequestStep.CERTIFICATE
         raise Broken(step, error.verify_message.rstrip(".")) from error
     except (OSError, ValueError) as error:
-        why = reason(error, wire.gettimeout() or 0) if isinstance(error, OSError) and not isinstance(error, ssl.SSLError) else ""
-        raise Broken(RequestStep.TLS, why or "it doesn't speak TLS (%s)" % (getattr(error, "reason", None) or error)) from error
+        cause = reason(error, sock.gettimeout() or 0) if isinstance(error, OSError) and not isinstance(error, ssl.SSLError) else ""
+        raise Broken(RequestStep.TLS, cause or "it doesn't speak TLS (%s)" % (getattr(error, "reason", None) or error)) from error
 
 
-def request(wire: socket.socket, method: str, path: str, headers: Mapping[str, str], body: bytes, timeout: float) -> StorageAnswer:
+def request(sock: socket.socket, method: str, path: str, headers: Mapping[str, str], body: bytes, timeout: float) -> StorageAnswer:
     """Send one request, return its answer, and close the connection. Raises Broken."""
     connection = http.client.HTTPConnection(headers["host"])
-    connection.sock = wire
-    end = time.monotonic() + timeout
+    connection.sock = sock
+    deadline = time.monotonic() + timeout
     try:
         connection.putrequest(method, path, skip_host=True, skip_accept_encoding=True)
         for name, value in dict(headers, connection="close", **{"content-length": str(len(body))}).items():
@@ -166,7 +166,7 @@ def request(wire: socket.socket, method: str, path: str, headers: Mapping[str, s
             # Since Python 3.13 the read that completes Content-Length closes the response and its socket.
             if response.isclosed():
                 break
-            wire.settimeout(max(0.001, end - time.monotonic()))
+            sock.settimeout(max(0.001, deadline - time.monotonic()))
             piece = response.read1(65536)
             if not piece:
                 break

@@ -23,28 +23,28 @@ SHARED = ("nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs", "fuse.glusterfs", 
 
 def attempt(folder: str, variable: str, mounts: str = MOUNTS) -> Iterator[Finding]:
     """Check the directory without creating it. `variable`: its name for operators."""
-    there = os.path.abspath(folder)
-    while not os.path.lexists(there):
-        there = os.path.dirname(there)
-    if not os.path.isdir(there):
-        what = "%s %s can't be created: %s isn't a directory." % (variable, folder, there)
-        yield finding("disk.folder", what, "Remove that file, or correct %s." % variable)
+    existing_path = os.path.abspath(folder)
+    while not os.path.lexists(existing_path):
+        existing_path = os.path.dirname(existing_path)
+    if not os.path.isdir(existing_path):
+        problem = "%s %s can't be created: %s isn't a directory." % (variable, folder, existing_path)
+        yield finding("disk.folder", problem, "Remove that file, or correct %s." % variable)
         return
-    state = os.statvfs(there)
+    state = os.statvfs(existing_path)
     if state.f_flag & os.ST_RDONLY:
-        what = "%s %s is on a file system that is mounted read-only." % (variable, folder)
-        yield finding("disk.folder", what, "Mount it writable, or correct %s." % variable)
+        problem = "%s %s is on a file system that is mounted read-only." % (variable, folder)
+        yield finding("disk.folder", problem, "Mount it writable, or correct %s." % variable)
     free = state.f_bavail * state.f_frsize
     if free < ENOUGH:
-        what = "%s %s has %d MiB free; a node with 8 shards begins with 512 MiB of WAL." % (variable, folder, free // 1048576)
-        yield finding("disk.space", what, "Free some space, or set %s to another disk." % variable)
-    kind, point = mount_of(os.path.realpath(there), mounts)
+        problem = "%s %s has %d MiB free; a node with 8 shards begins with 512 MiB of WAL." % (variable, folder, free // 1048576)
+        yield finding("disk.space", problem, "Free some space, or set %s to another disk." % variable)
+    kind, point = mount_of(os.path.realpath(existing_path), mounts)
     if kind in MEMORY:
-        what = "%s %s is in memory (%s at %s), so a reboot would delete it." % (variable, folder, kind, point)
-        yield finding("disk.memory", what, "Set %s to a directory on a disk." % variable)
+        problem = "%s %s is in memory (%s at %s), so a reboot would delete it." % (variable, folder, kind, point)
+        yield finding("disk.memory", problem, "Set %s to a directory on a disk." % variable)
     if kind in SHARED:
-        what = "%s %s is on a network file system (%s at %s), where another node could open it as well." % (variable, folder, kind, point)
-        yield finding("disk.shared", what, "Set %s to a local disk, or make sure that no other node uses this directory." % variable, WARNING)
+        problem = "%s %s is on a network file system (%s at %s), where another node could open it as well." % (variable, folder, kind, point)
+        yield finding("disk.shared", problem, "Set %s to a local disk, or make sure that no other node uses this directory." % variable, WARNING)
 
 
 def mount_of(path: str, mounts: str) -> Tuple[str, str]:

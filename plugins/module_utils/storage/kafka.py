@@ -92,72 +92,72 @@ def request(api: int, version: int, correlation: int, body: bytes = b"") -> byte
 
 def api_versions(data: bytes) -> Dict[int, Tuple[int, int]]:
     """Return kind of request -> the oldest and the newest version that the broker supports."""
-    read = Reader(data)
-    error = read.int16()
+    reader = Reader(data)
+    error = reader.int16()
     if error:
         raise NotKafka("it answered the ApiVersions request with error %d" % error)
-    return {api: (oldest, newest) for api, oldest, newest in read.array(lambda: (read.int16(), read.int16(), read.int16()))}
+    return {api: (oldest, newest) for api, oldest, newest in reader.array(lambda: (reader.int16(), reader.int16(), reader.int16()))}
 
 
 def metadata(data: bytes, version: int = METADATA_VERSION) -> Metadata:
-    read = Reader(data)
+    reader = Reader(data)
 
     def broker() -> Tuple[str, int]:
-        read.int32()
-        host, port = read.text() or "", read.int32()
-        read.text()
+        reader.int32()
+        host, port = reader.text() or "", reader.int32()
+        reader.text()
         return host, port
 
     def partition() -> None:
-        read.take(2 + 4 + 4)
-        read.array(read.int32)
-        read.array(read.int32)
+        reader.take(2 + 4 + 4)
+        reader.array(reader.int32)
+        reader.array(reader.int32)
 
     def topic() -> str:
-        read.int16()
-        name = read.text() or ""
-        read.int8()
-        read.array(partition)
+        reader.int16()
+        name = reader.text() or ""
+        reader.int8()
+        reader.array(partition)
         return name
 
-    brokers = read.array(broker)
-    identity = read.text() if version == IDENTITY_VERSION else None
-    read.int32()
-    return Metadata(tuple(brokers), tuple(read.array(topic)), identity or "")
+    brokers = reader.array(broker)
+    identity = reader.text() if version == IDENTITY_VERSION else None
+    reader.int32()
+    return Metadata(tuple(brokers), tuple(reader.array(topic)), identity or "")
 
 
-def read_metadata(wire: socket.socket, timeout: float) -> Metadata:
-    """Read all brokers and topics from the broker at the other end of `wire`. Raises NotKafka, and OSError if it stops answering."""
-    end = time.monotonic() + timeout
-    known = api_versions(_answer(wire, API_VERSIONS, API_VERSIONS_VERSION, 1, b"", end))
-    oldest, newest = known.get(METADATA, (0, -1))
+def read_metadata(sock: socket.socket, timeout: float) -> Metadata:
+    """Read all brokers and topics from the broker at the other end of `sock`. Raises NotKafka, and OSError if it stops answering."""
+    deadline = time.monotonic() + timeout
+    versions = api_versions(_answer(sock, API_VERSIONS, API_VERSIONS_VERSION, 1, b"", deadline))
+    oldest, newest = versions.get(METADATA, (0, -1))
     if not oldest <= METADATA_VERSION <= newest:
         raise NotKafka("it doesn't support version %d of the metadata request, which HoraeDB sends" % METADATA_VERSION)
     # Without a list of topics, the answer contains all of them; with an empty list it contains none.
-    cluster = metadata(_answer(wire, METADATA, METADATA_VERSION, 2, struct.pack(">i", -1), end))
+    cluster = metadata(_answer(sock, METADATA, METADATA_VERSION, 2, struct.pack(">i", -1), deadline))
     with contextlib.suppress(NotKafka, OSError):
-        answer = _answer(wire, METADATA, IDENTITY_VERSION, 3, struct.pack(">i", 0), end)
+        answer = _answer(sock, METADATA, IDENTITY_VERSION, 3, struct.pack(">i", 0), deadline)
         return replace(cluster, identity=metadata(answer, IDENTITY_VERSION).identity)
     return cluster
 
 
-def _answer(wire: socket.socket, api: int, version: int, correlation: int, body: bytes, end: float) -> bytes:
-    wire.settimeout(max(0.001, end - time.monotonic()))
-    wire.sendall(request(api, version, correlation, body))
-    (length,) = struct.unpack(">i", _exactly(wire, 4, end))
+def _answer(sock: socket.socket, api: int, version: int, correlation: int, body: bytes, deadline: float) -> bytes:
+    sock.settimeout(max(0.001, deadline - time.monotonic()))
+    sock.sendall(request(api, version, correlation, body))
+    (length,) = struct.unpack(">i", _exactly(sock, 4, deadline))
     if not 4 <= length <= LONGEST:
         raise NotKafka("its answer isn't in Kafka's protocol")
-    answer = _exactly(wire, length, end)
+    answer = _exactly(sock, length, deadline)
     if struct.unpack(">i", answer[:4])[0] != correlation:
         raise NotKafka("the answer belongs to another request")
     return answer[4:]
 
 
-def _exactly(wire: socket.socket, count: int, end: float) -> bytes:
+def _exactly(sock: socket.socket, count: int, deadline: float) -> bytes:
     pieces: List[bytes] = []
     while count:
-        wire.settimeout(max(0.001, end - time.monotonic()))
-        piece = wire.recv(min(count, 1 << 20))
+        sock.settimeout(max(0.001, deadline - time.monotonic()))
+        piece = sock.recv(min(count, 1 << 20))
         if not piece:
             raise NotKafka("it closed the connection after a Kafka request")
         pieces.append(piece)

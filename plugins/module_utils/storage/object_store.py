@@ -78,7 +78,7 @@ def endpoint_of(text: str, bucket: str, kind: str = "S3") -> Endpoint:
     return Endpoint(secure, host, port or (443 if secure else 80))
 
 
-def _contacted(endpoint: Endpoint, kind: str, bucket: str, region: str) -> Endpoint:
+def _effective_endpoint(endpoint: Endpoint, kind: str, bucket: str, region: str) -> Endpoint:
     """The host to which HoraeDB 2.1.0 connects."""
     if kind == "Aliyun":
         # A defect of 2.1.0: both HoraeDB and its library add the bucket.
@@ -111,7 +111,7 @@ class Store:
         endpoint = endpoint_of(text["endpoint"].strip(), text["bucket"], kind)
         return cls(
             kind=kind,
-            endpoint=_contacted(endpoint, kind, text["bucket"], text["region"]),
+            endpoint=_effective_endpoint(endpoint, kind, text["bucket"], text["region"]),
             bucket=text["bucket"],
             prefix=text["prefix"].strip().strip("/"),
             region=text["region"],
@@ -153,13 +153,13 @@ class Store:
         target, proxy = path + ("?" + signing.query_of(query) if query else ""), self.proxy
         if proxy and not self.endpoint.secure:
             target, headers = "http://%s%s" % (netloc, target), {**headers, **proxy.headers}
-        wire = connection.connect(self.endpoint.host, self.endpoint.port, self.endpoint.secure, proxy, self.timeout)
-        return connection.request(wire, method, target, headers, body, self.timeout)
+        sock = connection.connect(self.endpoint.host, self.endpoint.port, self.endpoint.secure, proxy, self.timeout)
+        return connection.request(sock, method, target, headers, body, self.timeout)
 
     def listing(self) -> StorageAnswer:
         """Return the first names below the prefix. The collection's own names come first."""
-        below = self.prefix + "/" if self.prefix else ""
-        query = [("prefix", below), ("max-keys", "50")]
+        prefix = self.prefix + "/" if self.prefix else ""
+        query = [("prefix", prefix), ("max-keys", "50")]
         return self.request("GET", query=query if self.kind == "Aliyun" else [("list-type", "2"), *query])
 
 

@@ -31,7 +31,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.storage.proxy impo
 
 TABLE = "horaedb_object_store"
 
-# Seconds. S3 refuses a signature if the clock is 15 minutes off. A clock that is one minute off will probably get there.
+# Seconds. S3 refuses a signature if the clock is 15 minutes off. A clock that is one minute off may drift that far.
 SKEW_REFUSED, SKEW_TOLD = 900, 60
 
 # Error codes of S3 and OSS, by meaning.
@@ -60,30 +60,30 @@ class _Refused(Exception):
         self.finding = finding
 
 
-def finding(rule: str, what: str, change: str, severity: str = "error") -> Finding:
+def finding(rule: str, problem: str, change: str, severity: str = "error") -> Finding:
     """Create a finding without a host. The caller adds the host, because only the caller has its inventory name."""
-    return Finding(rule, (), what, change, severity)
+    return Finding(rule, (), problem, change, severity)
 
 
 def attempt(table: Mapping[str, Any], environment: Mapping[str, str], write: bool, timeout: float) -> TriedStore:
     """Test the store and return the findings. `environment`: the variables of the daemon's process. Without `write` nothing is written to the store."""
-    tried = TriedStore()
+    result = TriedStore()
     try:
         store = _store(table, environment, timeout)
-        _Attempt(store, tried).run(write)
+        _Attempt(store, result).run(write)
     except _Refused as refused:
-        tried.findings.append(refused.finding)
-    return tried
+        result.findings.append(refused.finding)
+    return result
 
 
 def claim(table: Mapping[str, Any], environment: Mapping[str, str], mark: Mapping[str, Any], timeout: float) -> Optional[Finding]:
     """Write the mark of the cluster that owns the prefix, and read it back."""
     try:
         store = _store(table, environment, timeout)
-        attempted = _Attempt(store, TriedStore())
+        store_check = _Attempt(store, TriedStore())
         text = owner_mark.to_bytes(mark)
-        attempted.request("write", "PUT", store.key(OWNER), text)
-        attempted.compare(OWNER, text)
+        store_check.request("write", "PUT", store.key(OWNER), text)
+        store_check.compare(OWNER, text)
     except _Refused as refused:
         return refused.finding
     return None
@@ -96,29 +96,29 @@ def _store(table: Mapping[str, Any], environment: Mapping[str, str], timeout: fl
     for key, rule in _BARE.items():
         value = str(table.get(key) or "")
         if value != value.strip():
-            what = "%s.%s begins or ends with white space, which HoraeDB uses as a part of the value." % (TABLE, key)
-            raise _Refused(finding(rule, what, "Remove it from %s.%s. Encrypt values with printf %%s, because echo adds a line break." % (TABLE, key)))
+            problem = "%s.%s begins or ends with white space, which HoraeDB uses as a part of the value." % (TABLE, key)
+            raise _Refused(finding(rule, problem, "Remove it from %s.%s. Encrypt values with printf %%s, because echo adds a line break." % (TABLE, key)))
     try:
         return Store.of(table, environment, timeout)
-    except BadEndpoint as bad:
-        what = "%s.endpoint %r %s." % (TABLE, without_login(str(table["endpoint"])), bad)
-        raise _Refused(finding("store.url", what, "Set %s.endpoint to http://host:port or https://host." % TABLE)) from None
+    except BadEndpoint as error:
+        problem = "%s.endpoint %r %s." % (TABLE, without_login(str(table["endpoint"])), error)
+        raise _Refused(finding("store.url", problem, "Set %s.endpoint to http://host:port or https://host." % TABLE)) from None
 
 
 class _Attempt:
-    def __init__(self, store: Store, tried: TriedStore) -> None:
+    def __init__(self, store: Store, result: TriedStore) -> None:
         self._store = store
-        self._tried = tried
+        self._tried = result
         self._clock_seen = False
 
     def run(self, write: bool) -> None:
-        store, tried = self._store, self._tried
+        store, result = self._store, self._tried
         if store.kind == "Aliyun":
-            what = "HoraeDB 2.1.0 adds the bucket to the host name of Aliyun OSS twice: it connects to %s." % store.endpoint.url
-            tried.findings.append(finding("store.aliyun", what, "Use another object store, or an HTTP proxy that corrects the host name.", WARNING))
+            problem = "HoraeDB 2.1.0 adds the bucket to the host name of Aliyun OSS twice: it connects to %s." % store.endpoint.url
+            result.findings.append(finding("store.aliyun", problem, "Use another object store, or an HTTP proxy that corrects the host name.", WARNING))
         if store.proxy and store.proxy.secure:
-            what = "the object store %s is behind %s, a proxy with TLS, which the check can't use." % (store.endpoint.url, store.proxy.url)
-            tried.findings.append(finding("store.proxy", what, "Set %s to an http:// proxy, or test a flush yourself." % _variable(store.proxy), WARNING))
+            problem = "the object store %s is behind %s, a proxy with TLS, which the check can't use." % (store.endpoint.url, store.proxy.url)
+            result.findings.append(finding("store.proxy", problem, "Set %s to an http:// proxy, or test a flush yourself." % _variable(store.proxy), WARNING))
             return
         if not store.signed:
             self._unsigned()
@@ -126,16 +126,16 @@ class _Attempt:
         listing = self.request("list", "GET")
         if b"ListBucketResult" not in listing.body:
             raise _Refused(self._unknown("list", "isn't an object store: a listing has no ListBucketResult"))
-        tried.holds = bool(names_in(listing.body))
-        tried.owner = owner_mark.of_answer(self.request("read", "GET", store.key(OWNER), may_miss=True))
+        result.holds = bool(names_in(listing.body))
+        result.owner = owner_mark.of_answer(self.request("read", "GET", store.key(OWNER), may_miss=True))
         if write:
             self._probe()
 
     def _unsigned(self) -> None:
         """Check only whether the store answers. Its answer to an unsigned request proves nothing else."""
         self._answer("GET", "")
-        what = "%s.key_id or key_secret is empty: HoraeDB uses credentials of its environment, which the check can't test." % TABLE
-        self._tried.findings.append(finding("store.unsigned", what, "Set %s.key_id and key_secret, or test a flush yourself." % TABLE, WARNING))
+        problem = "%s.key_id or key_secret is empty: HoraeDB uses credentials of its environment, which the check can't test." % TABLE
+        self._tried.findings.append(finding("store.unsigned", problem, "Set %s.key_id and key_secret, or test a flush yourself." % TABLE, WARNING))
 
     def _probe(self) -> None:
         name, content = PROBE + secrets.token_hex(8), secrets.token_hex(8).encode()
@@ -155,13 +155,13 @@ class _Attempt:
                 )
             )
 
-    def request(self, doing: str, method: str, key: str = "", body: bytes = b"", may_miss: bool = False) -> StorageAnswer:
+    def request(self, action: str, method: str, key: str = "", body: bytes = b"", may_miss: bool = False) -> StorageAnswer:
         """Send a request and return the answer if it succeeded, or if the object is missing and `may_miss` is true. Raises _Refused."""
         answer = self._answer(method, key, body)
         self._look_at_the_clock(answer)
         if answer.status // 100 == 2 or (may_miss and answer.status == 404 and error_field(answer, "Code") not in _NO_BUCKET):
             return answer
-        raise _Refused(self._refusal(doing, answer))
+        raise _Refused(self._refusal(action, answer))
 
     def _answer(self, method: str, key: str, body: bytes = b"") -> StorageAnswer:
         store = self._store
@@ -171,31 +171,31 @@ class _Attempt:
             raise _Refused(self._broken(broken)) from None
 
     def _broken(self, broken: Broken) -> Finding:
-        at, url, here = self._store.endpoint, self._store.endpoint.url, "%s.endpoint" % TABLE
+        endpoint, url, variable = self._store.endpoint, self._store.endpoint.url, "%s.endpoint" % TABLE
         if broken.step is RequestStep.NAME:
-            change = "Correct %s or the hosts' DNS. Test on the host with: getent hosts %s" % (here, at.host)
+            change = "Correct %s or the hosts' DNS. Test on the host with: getent hosts %s" % (variable, endpoint.host)
             return finding("store.name", "the name of the object store %s can't be resolved: %s." % (url, broken), change)
         if broken.step is RequestStep.CONNECT:
-            change = "Start it, open port %d in the firewalls, or correct %s. Test on the host with: curl -v %s" % (at.port, here, url)
+            change = "Start it, open port %d in the firewalls, or correct %s. Test on the host with: curl -v %s" % (endpoint.port, variable, url)
             return finding("store.connect", "the object store %s can't be reached: %s." % (url, broken), change)
         if broken.step is RequestStep.PROXY and self._store.proxy:
             proxy = self._store.proxy
-            what = "the proxy %s doesn't connect to the object store %s: %s." % (proxy.url, url, broken)
-            return finding("store.proxy", what, "Correct %s, allow the store in the proxy, or add %s to NO_PROXY." % (_variable(proxy), at.host))
+            problem = "the proxy %s doesn't connect to the object store %s: %s." % (proxy.url, url, broken)
+            return finding("store.proxy", problem, "Correct %s, allow the store in the proxy, or add %s to NO_PROXY." % (_variable(proxy), endpoint.host))
         if broken.step is RequestStep.ISSUER:
-            what = "the certificate of the object store %s doesn't lead to a public CA (%s). HoraeDB trusts no other and couldn't flush." % (url, broken)
-            return finding("store.tls", what, "Set %s to http:// on a trusted network or to a TLS proxy on the host (docs/storage.md)." % here)
+            problem = "the certificate of the object store %s doesn't lead to a public CA (%s). HoraeDB trusts no other and couldn't flush." % (url, broken)
+            return finding("store.tls", problem, "Set %s to http:// on a trusted network or to a TLS proxy on the host (docs/storage.md)." % variable)
         if broken.step is RequestStep.CERTIFICATE:
-            what = "the certificate of the object store %s isn't valid: %s." % (url, broken)
-            return finding("store.tls", what, "Correct the host name in %s, or renew the certificate." % here)
+            problem = "the certificate of the object store %s isn't valid: %s." % (url, broken)
+            return finding("store.tls", problem, "Correct the host name in %s, or renew the certificate." % variable)
         if broken.step is RequestStep.ROOTS:
-            what = "the certificate of the object store %s can't be checked: %s." % (url, broken)
-            return finding("store.tls", what, "Install the package ca-certificates on the host.")
+            problem = "the certificate of the object store %s can't be checked: %s." % (url, broken)
+            return finding("store.tls", problem, "Install the package ca-certificates on the host.")
         if broken.step is RequestStep.TLS:
-            change = "Write http:// in %s if it has no TLS, or correct its port." % here
+            change = "Write http:// in %s if it has no TLS, or correct its port." % variable
             return finding("store.tls", "no TLS with the object store %s: %s." % (url, broken), change)
-        hint = "" if at.secure else " Write https:// if it requires TLS."
-        return finding("store.answer", "the object store %s gave no answer: %s." % (url, broken), "Check its log, or correct %s.%s" % (here, hint))
+        hint = "" if endpoint.secure else " Write https:// if it requires TLS."
+        return finding("store.answer", "the object store %s gave no answer: %s." % (url, broken), "Check its log, or correct %s.%s" % (variable, hint))
 
     def _look_at_the_clock(self, answer: StorageAnswer) -> None:
         if self._clock_seen or "date" not in answer.headers:
@@ -208,20 +208,20 @@ class _Attempt:
         if abs(skew) < SKEW_TOLD:
             return
         severity = WARNING if abs(skew) < SKEW_REFUSED else "error"
-        late = "ahead of" if skew > 0 else "behind"
+        direction = "ahead of" if skew > 0 else "behind"
         # Rounded, so that hosts with the same time server have the same finding.
-        what = "the clock is %d min %s the clock of the object store %s, which refuses requests if they differ by 15 min." % (
+        problem = "the clock is %d min %s the clock of the object store %s, which refuses requests if they differ by 15 min." % (
             round(abs(skew) / 60),
-            late,
+            direction,
             self._store.endpoint.url,
         )
-        judgement = finding("store.clock", what, "Set the clock, with a time service (systemctl enable --now systemd-timesyncd, or chrony).", severity)
+        clock_finding = finding("store.clock", problem, "Set the clock, with a time service (systemctl enable --now systemd-timesyncd, or chrony).", severity)
         if severity == WARNING:
-            self._tried.findings.append(judgement)
+            self._tried.findings.append(clock_finding)
         else:
-            raise _Refused(judgement)
+            raise _Refused(clock_finding)
 
-    def _refusal(self, doing: str, answer: StorageAnswer) -> Finding:
+    def _refusal(self, action: str, answer: StorageAnswer) -> Finding:
         store, code = self._store, error_field(answer, "Code")
         url = store.endpoint.url
         if code in _NO_BUCKET:
@@ -239,10 +239,10 @@ class _Attempt:
                 "Correct %s.key_secret; look for spaces, and for a vault of another environment." % TABLE,
             )
         if code in _REGION or answer.status == 301:
-            right = error_field(answer, "Region") or answer.headers.get("x-amz-bucket-region") or error_field(answer, "Endpoint")
-            reported = right or error_field(answer, "Message") or code or "otherwise"
-            what = "%s.region is %r, but the object store %s reports %s." % (TABLE, store.region, url, reported)
-            return finding("store.region", what, "Set %s.region to the reported one, or correct %s.endpoint." % (TABLE, TABLE))
+            region = error_field(answer, "Region") or answer.headers.get("x-amz-bucket-region") or error_field(answer, "Endpoint")
+            reported = region or error_field(answer, "Message") or code or "otherwise"
+            problem = "%s.region is %r, but the object store %s reports %s." % (TABLE, store.region, url, reported)
+            return finding("store.region", problem, "Set %s.region to the reported one, or correct %s.endpoint." % (TABLE, TABLE))
         if code in _CLOCK:
             return finding(
                 "store.clock",
@@ -252,15 +252,15 @@ class _Attempt:
         if answer.status in (401, 403):
             return finding(
                 "store.denied",
-                "the credentials in %s may not %s below %s of %s (%s)." % (TABLE, doing, store.place, url, code or "HTTP %d" % answer.status),
+                "the credentials in %s may not %s below %s of %s (%s)." % (TABLE, action, store.place, url, code or "HTTP %d" % answer.status),
                 "Allow it: HoraeDB has to list, read, write and delete below its prefix. Or correct %s.key_id." % TABLE,
             )
-        shown = ": ".join(filter(None, [code, error_field(answer, "Message")]))
-        return self._unknown(doing, "answered HTTP %d%s" % (answer.status, " (%s)" % shown[:200] if shown else ""))
+        details = ": ".join(filter(None, [code, error_field(answer, "Message")]))
+        return self._unknown(action, "answered HTTP %d%s" % (answer.status, " (%s)" % details[:200] if details else ""))
 
-    def _unknown(self, doing: str, why: str) -> Finding:
-        what = "the object store %s %s (request: %s below %s)." % (self._store.endpoint.url, why, doing, self._store.place)
-        return finding("store.answer", what, "Check its log, or correct %s.endpoint." % TABLE)
+    def _unknown(self, action: str, reason: str) -> Finding:
+        problem = "the object store %s %s (request: %s below %s)." % (self._store.endpoint.url, reason, action, self._store.place)
+        return finding("store.answer", problem, "Check its log, or correct %s.endpoint." % TABLE)
 
 
 def _variable(proxy: Proxy) -> str:
@@ -270,7 +270,7 @@ def _variable(proxy: Proxy) -> str:
 def place_of(table: Mapping[str, Any]) -> str:
     """Return the store's type, URL, bucket and prefix, to compare data nodes. Never fails."""
     try:
-        where = endpoint_of(str(table.get("endpoint") or "").strip(), str(table.get("bucket") or ""), str(table.get("type"))).url
+        url = endpoint_of(str(table.get("endpoint") or "").strip(), str(table.get("bucket") or ""), str(table.get("type"))).url
     except BadEndpoint:
-        where = without_login(str(table.get("endpoint")))
-    return " ".join([str(table.get("type")), where, "/".join(filter(None, [str(table.get("bucket")), str(table.get("prefix") or "").strip("/")]))])
+        url = without_login(str(table.get("endpoint")))
+    return " ".join([str(table.get("type")), url, "/".join(filter(None, [str(table.get("bucket")), str(table.get("prefix") or "").strip("/")]))])

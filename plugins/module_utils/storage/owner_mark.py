@@ -50,7 +50,7 @@ def is_ours(topology: Topology, machines: Mapping[str, str], running: Mapping[st
     for member in topology.members:
         machine = machines.get(member.host, "")
         recorded = [members[url] for url in (member.peer_url, running[member.host]) if url in members]
-        if any(not machine or not one or machine == one for one in recorded):
+        if any(not machine or not recorded_machine or machine == recorded_machine for recorded_machine in recorded):
             return True
     return False
 

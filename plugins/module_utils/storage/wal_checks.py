@@ -39,7 +39,7 @@ def attempt(table: Mapping[str, Any], timeout: float) -> TriedWal:
     """Test the WAL without changing it. Faults of brokers and networks never raise an exception."""
     if table.get("type") == "Kafka":
         return _kafka(_table(table, "kafka"), timeout)
-    return _obkv(_table(table, "obkv"), timeout)
+    return _check_obkv(_table(table, "obkv"), timeout)
 
 
 def place_of(table: Mapping[str, Any]) -> str:
@@ -51,8 +51,8 @@ def place_of(table: Mapping[str, Any]) -> str:
 
 
 def _table(table: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    below = table.get(name)
-    return below if isinstance(below, Mapping) else {}
+    value = table.get(name)
+    return value if isinstance(value, Mapping) else {}
 
 
 def address_of(text: str) -> Address:
@@ -68,94 +68,94 @@ def named(address: Address) -> str:
 
 
 def _kafka(table: Mapping[str, Any], timeout: float) -> TriedWal:
-    tried = TriedWal(place="Kafka")
+    result = TriedWal(place="Kafka")
     brokers = _table(table, "client").get("boost_brokers")
     addresses: List[Address] = []
     for text in brokers if isinstance(brokers, list) else []:
         try:
             addresses.append(address_of(str(text)))
         except ValueError:
-            why = "has a login before the host, which HoraeDB doesn't support" if "@" in str(text) else "is no host:port"
-            what = "%s has %r, which %s." % (BROKERS, without_login(str(text)), why)
-            tried.findings.append(finding("wal.brokers", what, "Correct %s." % BROKERS))
-    if not addresses and not tried.findings:
-        tried.findings.append(
+            reason = "has a login before the host, which HoraeDB doesn't support" if "@" in str(text) else "is no host:port"
+            problem = "%s has %r, which %s." % (BROKERS, without_login(str(text)), reason)
+            result.findings.append(finding("wal.brokers", problem, "Correct %s." % BROKERS))
+    if not addresses and not result.findings:
+        result.findings.append(
             finding("wal.brokers", "%s names no broker; HoraeDB panics without one." % BROKERS, "Set %s to a list of host:port." % BROKERS)
         )
-    if tried.findings:
-        return tried
-    tried.place = "Kafka %s" % ", ".join(map(named, addresses))
+    if result.findings:
+        return result
+    result.place = "Kafka %s" % ", ".join(map(named, addresses))
     answers = at_once({address: partial(_metadata_of, address, timeout) for address in addresses}, 3 * timeout)
     results: Dict[Address, Any] = {address: answers.get(address, NotKafka("nothing came back within %g s" % (3 * timeout))) for address in addresses}
     metadata = [answer for answer in results.values() if isinstance(answer, Metadata)]
     # HoraeDB tries the brokers in its list until one answers.
     severity = WARNING if metadata else "error"
-    tried.findings += [_silent(address, why, severity) for address, why in results.items() if isinstance(why, Exception)]
+    result.findings += [_silent(address, error, severity) for address, error in results.items() if isinstance(error, Exception)]
     if metadata:
-        tried.topics = sorted({topic for answer in metadata for topic in answer.of_horaedb})
-        tried.kafka = next((answer.identity for answer in metadata if answer.identity), None)
-        everyone = list(dict.fromkeys(broker for answer in metadata for broker in answer.brokers))
-        tried.findings += _advertised([broker for broker in everyone if broker not in addresses or isinstance(results[broker], Exception)], timeout)
-        tried.findings += _replication(table, len(everyone))
-    return tried
+        result.topics = sorted({topic for answer in metadata for topic in answer.of_horaedb})
+        result.kafka = next((answer.identity for answer in metadata if answer.identity), None)
+        all_brokers = list(dict.fromkeys(broker for answer in metadata for broker in answer.brokers))
+        result.findings += _check_advertised([broker for broker in all_brokers if broker not in addresses or isinstance(results[broker], Exception)], timeout)
+        result.findings += _check_replication(table, len(all_brokers))
+    return result
 
 
 def _metadata_of(address: Address, timeout: float) -> Any:
     """Return a broker's metadata or the exception, because the other brokers may still answer."""
     try:
-        with connection.reach(*address, timeout) as wire:
-            return kafka.read_metadata(wire, timeout)
+        with connection.reach(*address, timeout) as sock:
+            return kafka.read_metadata(sock, timeout)
     except (Broken, NotKafka) as error:
         return error
     except OSError as error:
         return NotKafka(connection.reason(error, timeout))
 
 
-def _silent(address: Address, why: Exception, severity: str) -> Finding:
-    here, broker = "%s there: nc -vz %s %d." % ("Try", *address), named(address)
-    if not isinstance(why, Broken):
+def _silent(address: Address, error: Exception, severity: str) -> Finding:
+    test_hint, broker = "%s there: nc -vz %s %d." % ("Try", *address), named(address)
+    if not isinstance(error, Broken):
         change = "Correct %s: HoraeDB only supports listeners without TLS and login (PLAINTEXT)." % BROKERS
-        return finding("wal.kafka", "%s isn't a Kafka broker that HoraeDB could use: %s." % (broker, why), change, severity)
-    if why.step is RequestStep.NAME:
+        return finding("wal.kafka", "%s isn't a Kafka broker that HoraeDB could use: %s." % (broker, error), change, severity)
+    if error.step is RequestStep.NAME:
         change = "Correct %s, or the hosts' DNS. Test on the host with: getent hosts %s." % (BROKERS, address[0])
-        return finding("wal.name", "the name of the broker %s can't be resolved: %s." % (broker, why), change, severity)
-    what = "the broker %s can't be reached: %s. Without a broker, HoraeDB exits within 2 s." % (broker, why)
-    change = "Start it, open port %d in the firewalls, or correct %s. %s" % (address[1], BROKERS, here)
-    return finding("wal.connect", what, change, severity)
+        return finding("wal.name", "the name of the broker %s can't be resolved: %s." % (broker, error), change, severity)
+    problem = "the broker %s can't be reached: %s. Without a broker, HoraeDB exits within 2 s." % (broker, error)
+    change = "Start it, open port %d in the firewalls, or correct %s. %s" % (address[1], BROKERS, test_hint)
+    return finding("wal.connect", problem, change, severity)
 
 
-def _advertised(brokers: List[Address], timeout: float) -> List[Finding]:
+def _check_advertised(brokers: List[Address], timeout: float) -> List[Finding]:
     """Test the advertised addresses. Brokers send clients to the leader of a partition at the address that the leader advertises."""
 
-    def knock(address: Address) -> Optional[Broken]:
+    def try_connect(address: Address) -> Optional[Broken]:
         try:
             connection.reach(*address, timeout).close()
         except Broken as broken:
             return broken
         return None
 
-    late = Broken(RequestStep.CONNECT, "nothing came back within %g s" % (2 * timeout))
-    answers = at_once({broker: partial(knock, broker) for broker in brokers}, 2 * timeout)
+    timed_out = Broken(RequestStep.CONNECT, "nothing came back within %g s" % (2 * timeout))
+    answers = at_once({broker: partial(try_connect, broker) for broker in brokers}, 2 * timeout)
     return [
         finding(
             "wal.advertised",
-            "a broker advertises the address %s, which the data nodes can't reach: %s." % (named(broker), answers.get(broker, late)),
+            "a broker advertises the address %s, which the data nodes can't reach: %s." % (named(broker), answers.get(broker, timed_out)),
             "Set advertised.listeners of that broker to an address that the data nodes reach, or make %s known to their DNS." % broker[0],
         )
         for broker in brokers
-        if answers.get(broker, late) is not None
+        if answers.get(broker, timed_out) is not None
     ]
 
 
-def _replication(table: Mapping[str, Any], brokers: int) -> List[Finding]:
-    wanted = _table(table, "topic_management").get("create_replication_factor", 1)
-    if isinstance(wanted, bool) or not isinstance(wanted, int) or wanted <= brokers:
+def _check_replication(table: Mapping[str, Any], brokers: int) -> List[Finding]:
+    factor = _table(table, "topic_management").get("create_replication_factor", 1)
+    if isinstance(factor, bool) or not isinstance(factor, int) or factor <= brokers:
         return []
-    what = "%s.kafka.topic_management.create_replication_factor is %d, and there are %d brokers: no topic can be created." % (TABLE, wanted, brokers)
-    return [finding("wal.replication", what, "Set it to %d at most." % brokers)]
+    problem = "%s.kafka.topic_management.create_replication_factor is %d, and there are %d brokers: no topic can be created." % (TABLE, factor, brokers)
+    return [finding("wal.replication", problem, "Set it to %d at most." % brokers)]
 
 
-def _obkv(table: Mapping[str, Any], timeout: float) -> TriedWal:
+def _check_obkv(table: Mapping[str, Any], timeout: float) -> TriedWal:
     url = str(table.get("param_url") or "")
     parts = urlsplit(url)
     try:
@@ -163,13 +163,13 @@ def _obkv(table: Mapping[str, Any], timeout: float) -> TriedWal:
     except ValueError:
         address = ("", 0)
     if parts.scheme not in ("http", "https") or not address[0]:
-        what = "%s is %r, which isn't an http:// address." % (PARAM_URL, without_login(url.partition("?")[0]))
-        return TriedWal(findings=[finding("wal.url", what, "Set it to the obconfig_url of OceanBase's config server.")])
-    tried = TriedWal(place="Obkv %s" % named(address))
+        problem = "%s is %r, which isn't an http:// address." % (PARAM_URL, without_login(url.partition("?")[0]))
+        return TriedWal(findings=[finding("wal.url", problem, "Set it to the obconfig_url of OceanBase's config server.")])
+    result = TriedWal(place="Obkv %s" % named(address))
     try:
         connection.reach(*address, timeout).close()
     except Broken as broken:
         rule = "wal.name" if broken.step is RequestStep.NAME else "wal.connect"
-        what = "OceanBase's config server %s (%s) can't be reached: %s." % (named(address), PARAM_URL, broken)
-        tried.findings.append(finding(rule, what, "Start it, open its port in the firewalls, or correct %s." % PARAM_URL))
-    return tried
+        problem = "OceanBase's config server %s (%s) can't be reached: %s." % (named(address), PARAM_URL, broken)
+        result.findings.append(finding(rule, problem, "Start it, open its port in the firewalls, or correct %s." % PARAM_URL))
+    return result

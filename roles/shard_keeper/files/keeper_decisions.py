@@ -301,8 +301,8 @@ class Keeper:
         that the leader may have received none of its heartbeats in between.
         """
         settings, node = self._settings, self.nodes[name]
-        again = node.answered is not None and node.caused_move < node.answered and now - node.caused_move < FLAPS
-        patient = locked or node.beating or node.steady and (again or not settings.others)
+        moved_recently = node.answered is not None and node.caused_move < node.answered and now - node.caused_move < FLAPS
+        patient = locked or node.beating or node.steady and (moved_recently or not settings.others)
         return self.silence(name, now) >= (settings.silence_locked if patient else settings.silence)
 
     def can_expire(self, name: str) -> bool:
@@ -326,17 +326,17 @@ class Keeper:
 
     def done(self, now: float, failure: str) -> None:
         """Record the result of the last action. A failed action is repeated at once, then at increasing intervals."""
-        act = self.decision
+        decision = self.decision
         self._stepped = now
         if failure:
-            self.counts[act.do + "_failed"] += 1
-            self._targets_failed[act.target] = self._targets_failed.get(act.target, 0) + 1
+            self.counts[decision.do + "_failed"] += 1
+            self._targets_failed[decision.target] = self._targets_failed.get(decision.target, 0) + 1
             self._wait_until = now + min(self._settings.interval * 2**self._failures, self._settings.pause)
             self._failures += 1
         else:
-            self.counts[act.do + "_done"] += 1
+            self.counts[decision.do + "_done"] += 1
             self._failures = 0
-            self._wait_until = now + (self._settle if act.do == MOVE else max(self._settle, self._settings.pause))
+            self._wait_until = now + (self._settle if decision.do == MOVE else max(self._settle, self._settings.pause))
 
     def _decide(self, now: float) -> Decision:
         settings, own = self._settings, self._own
@@ -356,8 +356,8 @@ class Keeper:
         if own.topology_type is None:
             return Decision(IDLE, "HoraeMeta has no cluster %s yet" % settings.cluster, "cluster")
         if own.topology_type != settings.topology_type:
-            facts = (settings.cluster, own.topology_type, settings.topology_type)
-            return Decision(IDLE, "cluster %s has %s topology, but this keeper is configured for %s: a repair may be running" % facts, "type")
+            details = (settings.cluster, own.topology_type, settings.topology_type)
+            return Decision(IDLE, "cluster %s has %s topology, but this keeper is configured for %s: a repair may be running" % details, "type")
         if self._took_over is None:
             # A leadership that is older than this process doesn't have to wait.
             self._took_over = now if self._since is not None else now - settings.pause
@@ -377,9 +377,9 @@ class Keeper:
         if silent:
             reason = "silent since before this leadership, so the leader won't expire it: %s" % ", ".join(silent)
             return Decision(WATCH, reason, "safe " + " ".join(silent))
-        strangers = sorted({name for names in own.view.values() for name in names} - set(self.nodes))
-        if strangers:
-            return Decision(WATCH, "mapped and not in this keeper's configuration: %s" % ", ".join(strangers), "strangers")
+        unknown_nodes = sorted({name for names in own.view.values() for name in names} - set(self.nodes))
+        if unknown_nodes:
+            return Decision(WATCH, "mapped and not in this keeper's configuration: %s" % ", ".join(unknown_nodes), "strangers")
         return Decision(WATCH, "%d mapped data nodes answer" % len(mapped), "well")
 
     def _missing(self, now: float, own: OwnState) -> Decision:
@@ -405,9 +405,9 @@ class Keeper:
 
     def _act(self, now: float, own: OwnState, due: Decision, took_over: float) -> Decision:
         settings = self._settings
-        young = settings.pause - (now - took_over)
-        if young > 0:
-            return Decision(WATCH, "%s; the leader is new, waiting %.1f s" % (due.why, young), "young " + due.about)
+        pause_left = settings.pause - (now - took_over)
+        if pause_left > 0:
+            return Decision(WATCH, "%s; the leader is new, waiting %.1f s" % (due.why, pause_left), "young " + due.about)
         if now < self._wait_until:
             return Decision(WATCH, "%s; waiting for the last action to take effect" % due.why, "wait " + due.about)
         if not settings.others:

@@ -61,8 +61,8 @@ def cure(settings: Settings, order: Order) -> Outcome:
         # Only killing a leader costs another election. A hung follower must always be killed, because its inspector may still run and delete the shards
         # of data nodes that send it no heartbeats.
         if leads and cures.count_recent(keys, member.name, order.led) >= limit:
-            facts = (limit, cures.PERIOD / 60, "systemctl kill --signal=KILL horaemeta", member.name, "; " + remark if remark else "")
-            return Outcome(left="it was cured %d times in %d minutes and needs an operator. Run `%s` on the host of %s%s" % facts)
+            details = (limit, cures.PERIOD / 60, "systemctl kill --signal=KILL horaemeta", member.name, "; " + remark if remark else "")
+            return Outcome(left="it was cured %d times in %d minutes and needs an operator. Run `%s` on the host of %s%s" % details)
         if not leads and not _wait_for_quorum(settings, own.names(member), handover.SPARED - order.since):
             return Outcome("member %s was restarted while the keeper waited for the other members" % member.name)
         key = cures.key(settings.cluster, int(now * 1000), member.name)
@@ -76,8 +76,8 @@ def cure(settings: Settings, order: Order) -> Outcome:
 
 def _wait_for_quorum(settings: Settings, names_itself: bool, seconds: float) -> bool:
     """Wait up to `seconds` until the other members are a quorum or all healthy. Return False if this member no longer reports itself as leader."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end and not _can_be_spared(settings):
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline and not _can_be_spared(settings):
         time.sleep(INTERVAL)
         if names_itself and not read_leaders(settings).names(settings.member):
             return False
@@ -107,8 +107,8 @@ def _hand_over(settings: Settings, target: str) -> str:
         if not target:
             return failure
         move_leadership(settings, target)
-        end = time.monotonic() + SETTLE
-        while time.monotonic() < end:
+        deadline = time.monotonic() + SETTLE
+        while time.monotonic() < deadline:
             status = _own_etcd(settings).status()
             if status.leader_id not in (0, status.member_id):
                 return failure

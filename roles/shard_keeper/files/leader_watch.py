@@ -95,15 +95,15 @@ class LeaderWatch:
         self._polled_at = own.at
         if self._up is None:
             self._up = own.at
-        named = own.names(self._settings.member)
+        names_itself = own.names(self._settings.member)
         leads = own.leads_etcd and own.healthy
-        if leads and named and not own.hangs and not own.behind:
+        if leads and names_itself and not own.hangs and not own.behind:
             self._led = own.at
         # A key that names another member must be removed first.
-        stalled = leads and not named and (own.key is None or own.key.member == own.id)
-        self._detector.observe(own.at, named and own.hangs, stalled, own.behind > 0, own.latency)
+        stalled = leads and not names_itself and (own.key is None or own.key.member == own.id)
+        self._detector.observe(own.at, names_itself and own.hangs, stalled, own.behind > 0, own.latency)
         # Also after its etcd is back, as long as it reports itself as leader.
-        cut_off = named and (own.etcd_leader == 0 or self._cut_off is not None and not own.leads_etcd)
+        cut_off = names_itself and (own.etcd_leader == 0 or self._cut_off is not None and not own.leads_etcd)
         self._cut_off = (self._cut_off or own.at) if cut_off else None
         stale = (own.key.member, own.key.lease, own.term) if leads and own.key and own.key.member != own.id else None
         if stale is None or self._stale is None or self._stale[0] != stale:

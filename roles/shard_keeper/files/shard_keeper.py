@@ -178,29 +178,29 @@ class Watch:
             self._record_recovery(order)
             return
         if self._dry:
-            done = Outcome("dry run, nothing done")
+            outcome = Outcome("dry run, nothing done")
         elif order.do == REVOKE:
-            done = Outcome(revoke(self.settings, order.lease))
+            outcome = Outcome(revoke(self.settings, order.lease))
         elif order.do == FENCE:
             # There is no record, because the member's etcd is cut off.
-            done = Outcome(request_unit(self.settings.kill_file, "kill"))
+            outcome = Outcome(request_unit(self.settings.kill_file, "kill"))
         else:
-            done = cure(self.settings, order)
+            outcome = cure(self.settings, order)
         with self._lock:
             now = time.monotonic()
-            self._leadership.done(order, now, done.failure, done.left, done.record)
+            self._leadership.done(order, now, outcome.failure, outcome.left, outcome.record)
             state, reason = self._leadership.state(now), self._leadership.describe(now)
-        if done.left:
+        if outcome.left:
             self.log.change("leadership", state, reason)
             return
         action = "%s: %s" % (order.do, order.why)
         if order.do == CURE:
-            facts = (action, order.target or "the member that etcd elects", self.settings.member.name)
-            action = "%s: moving the leadership to %s and killing %s" % facts
-        result = "failed: " + done.failure if done.failure else "done" + (", but " + done.remark if done.remark else "")
+            details = (action, order.target or "the member that etcd elects", self.settings.member.name)
+            action = "%s: moving the leadership to %s and killing %s" % details
+        result = "failed: " + outcome.failure if outcome.failure else "done" + (", but " + outcome.remark if outcome.remark else "")
         # Log repeated failures once, but every success.
         self.log.change("order", "%s %s %s" % (order.do, order.target, result), "%s: %s" % (action, result))
-        if not done.failure:
+        if not outcome.failure:
             self.log.change("order", "", "")
 
     def _record_recovery(self, order: Order) -> None:
@@ -239,8 +239,8 @@ class Watch:
         with self._lock:
             decision = self._keeper.step(time.monotonic())
         acts = decision.do in (MOVE, RESTART)
-        again = " %d" % sum(self._keeper.counts.values()) if acts else ""
-        self.log.change("decision", decision.do + decision.about + again, "%s: %s" % (decision.do, decision.why))
+        action_count = " %d" % sum(self._keeper.counts.values()) if acts else ""
+        self.log.change("decision", decision.do + decision.about + action_count, "%s: %s" % (decision.do, decision.why))
         if acts:
             failure = "" if self._dry else act(self.settings, decision)
             self.log.write("%s: %s" % (decision.do, "failed: " + failure if failure else "dry run, nothing done" if self._dry else "done"))
@@ -303,9 +303,9 @@ class Watch:
         """Check everything once and print the state. This never acts, because a single check doesn't prove a silence or a hang."""
         self._once = True
         self.start()
-        end = time.monotonic() + 3 * self.settings.timeout
-        wanted = 1 + len(self.settings.nodes) + len(self.settings.others)
-        while len(self._polled) < wanted and time.monotonic() < end:
+        deadline = time.monotonic() + 3 * self.settings.timeout
+        poller_count = 1 + len(self.settings.nodes) + len(self.settings.others)
+        while len(self._polled) < poller_count and time.monotonic() < deadline:
             self.stop.wait(0.05)
         with self._lock:
             decision = self._keeper.step(time.monotonic())
