@@ -38,19 +38,19 @@ def programs() -> Path:
     return venv / "bin"
 
 
-def costs(field: Field, contender: Contender, what: str) -> Record:
-    if what == "first":
+def costs(field: Field, contender: Contender, run_kind: str) -> Record:
+    if run_kind == "first":
         field.make_bare()
-    cost = measured(getattr(contender, what), field.bridge)
-    announce(f"{field.size:3} hosts  {contender.name:24} {what:6} {cost.seconds:6.1f} s")
-    return {"hosts": field.size, "who": contender.name, "what": what, **asdict(cost)}
+    cost = measured(getattr(contender, run_kind), field.bridge)
+    announce(f"{field.size:3} hosts  {contender.name:24} {run_kind:6} {cost.seconds:6.1f} s")
+    return {"hosts": field.size, "who": contender.name, "what": run_kind, **asdict(cost)}
 
 
 def executions(field: Field, contender: Ansible) -> Iterator[Record]:
-    for what in ("first", "again"):
-        if what == "first":
+    for run_kind in ("first", "again"):
+        if run_kind == "first":
             field.make_bare()
-        yield {"hosts": field.size, "who": contender.name, "what": what, "executions": contender.executions()}
+        yield {"hosts": field.size, "who": contender.name, "what": run_kind, "executions": contender.executions()}
 
 
 def compare(size: int, tools: Path) -> Iterator[Record]:
@@ -63,19 +63,19 @@ def compare(size: int, tools: Path) -> Iterator[Record]:
     for _round in range(ROUNDS):
         for contender in contenders:
             # The second run without changes uses open connections.
-            yield from (costs(field, contender, what) for what in ("first", "again", "again"))
+            yield from (costs(field, contender, run_kind) for run_kind in ("first", "again", "again"))
     if collections := os.environ.get(PROMETHEUS):
-        other = Prometheus(field, Path(collections))
-        yield from executions(field, other)
-        yield from (costs(field, other, what) for what in ("first", "again"))
+        prometheus = Prometheus(field, Path(collections))
+        yield from executions(field, prometheus)
+        yield from (costs(field, prometheus, run_kind) for run_kind in ("first", "again"))
 
 
 def grow(size: int) -> Iterator[Record]:
     field = Field(size)
     site = Site(field)
-    yield from (costs(field, site, what) for what in ("first", "again", "again"))
+    yield from (costs(field, site, run_kind) for run_kind in ("first", "again", "again"))
     floor = Floor(field, Replay(field))
-    yield from (costs(field, floor, what) for what in ("again", "again", "first"))
+    yield from (costs(field, floor, run_kind) for run_kind in ("again", "again", "first"))
 
 
 def main() -> None:

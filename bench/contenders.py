@@ -45,11 +45,11 @@ class Contender(ABC):
 
 
 def _run(command: Sequence[str], environment: Optional[Mapping[str, str]] = None) -> None:
-    surroundings = {**os.environ, **(environment or {})}
-    done = subprocess.run(
-        command, cwd=ROOT, env=surroundings, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT, check=False
+    process_env = {**os.environ, **(environment or {})}
+    result = subprocess.run(
+        command, cwd=ROOT, env=process_env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT, check=False
     )
-    assert done.returncode == 0, f"`{' '.join(command)}` failed:\n{done.stdout[-5000:]}"
+    assert result.returncode == 0, f"`{' '.join(command)}` failed:\n{result.stdout[-5000:]}"
 
 
 class Ansible(Contender):
@@ -112,19 +112,19 @@ class Replay:
         for host, content in self.archives.items():
             with tarfile.open(fileobj=BytesIO(content)) as archive:
                 archive.extractall(folder / host)
-                plan[host] = [_entry(one, folder / host) for one in archive]
+                plan[host] = [_entry(member, folder / host) for member in archive]
         return plan
 
 
-def _entry(one: tarfile.TarInfo, folder: Path) -> dict[str, object]:
-    kind = "folder" if one.isdir() else "link" if one.issym() else "file"
+def _entry(member: tarfile.TarInfo, folder: Path) -> dict[str, object]:
+    kind = "folder" if member.isdir() else "link" if member.issym() else "file"
     return {
         "kind": kind,
-        "path": "/" + one.name,
-        "source": one.linkname or str(folder / one.name),
-        "mode": oct(one.mode)[2:],
-        "user": one.uname,
-        "group": one.gname,
+        "path": "/" + member.name,
+        "source": member.linkname or str(folder / member.name),
+        "mode": oct(member.mode)[2:],
+        "user": member.uname,
+        "group": member.gname,
     }
 
 
@@ -156,15 +156,15 @@ class Floor(Contender):
 
     def _all(self, hosts: Sequence[str], script: str) -> None:
         """Run a script on all hosts at once, with the host's archive as its input."""
-        running = []
+        processes = []
         for host in hosts:
             # Use a file: a pipe is smaller than an archive, so each host would wait for the previous one.
             with tempfile.TemporaryFile() as archive:
                 archive.write(self._replay.archives[host])
                 archive.seek(0)
-                running.append(subprocess.Popen([*self._ssh[host], "set -e\n" + script], stdin=archive))
-        ends = [process.wait(TIMEOUT) for process in running]
-        assert not any(ends), "the ssh scripts failed"
+                processes.append(subprocess.Popen([*self._ssh[host], "set -e\n" + script], stdin=archive))
+        exit_codes = [process.wait(TIMEOUT) for process in processes]
+        assert not any(exit_codes), "the ssh scripts failed"
 
 
 class Pyinfra(Contender):

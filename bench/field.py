@@ -43,8 +43,8 @@ class Field:
         # With fewer shards, HoraeMeta would leave data nodes without any.
         self.shards = max(8, len(self.nodes))
         self.inventory = FOLDER / "inventory" / "hosts.yml"
-        wanted = [Host(name, ("horaemeta",)) for name in self.members] + [Host(name, ("horaedb",)) for name in self.nodes]
-        hosts.up(LAB, wanted, recipe.default_distro(), self.inventory)
+        lab_hosts = [Host(name, ("horaemeta",)) for name in self.members] + [Host(name, ("horaedb",)) for name in self.nodes]
+        hosts.up(LAB, lab_hosts, recipe.default_distro(), self.inventory)
         values = {
             "horaemeta_binary": str(binaries.BUILD / "horaemeta-server"),
             "horaedb_binary": str(binaries.BUILD / "horaedb-server"),
@@ -74,8 +74,8 @@ class Field:
     def make_bare(self) -> None:
         """Remove everything that a deployment has installed."""
         with ThreadPoolExecutor(8) as pool:
-            left = pool.map(lambda host: self._run(host, _MAKE_BARE + "true"), [*self.members, *self.nodes])
-        assert not any(left), "make_bare has left something on a host"
+            leftovers = pool.map(lambda host: self._run(host, _MAKE_BARE + "true"), [*self.members, *self.nodes])
+        assert not any(leftovers), "make_bare has left something on a host"
 
     def installed(self, host: str) -> bytes:
         """Return the files installed by site.yml as a tar archive, for the other tools."""

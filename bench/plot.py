@@ -20,12 +20,12 @@ def main(results: str, figure: str) -> None:
     # The same results give the same file, and text isn't converted to paths.
     plot.rcParams.update({"svg.hashsalt": "bench", "svg.fonttype": "none", "font.family": "sans-serif", "font.size": 10})
     picture, axes = plot.subplots(figsize=(7.5, 4), layout="constrained")
-    for who, colour in COLOURS.items():
-        for what, (line, words) in STYLES.items():
-            found = [record for record in records if (record["who"], record["what"]) == (who, what)]
-            sizes = sorted({record["hosts"] for record in found})
-            best = [min(record["seconds"] for record in found if record["hosts"] == size) for size in sizes]
-            axes.plot(sizes, best, line, color=colour, marker="o", label=f"{who}: {words}")
+    for tool, colour in COLOURS.items():
+        for run_kind, (line, label) in STYLES.items():
+            series = [record for record in records if (record["who"], record["what"]) == (tool, run_kind)]
+            sizes = sorted({record["hosts"] for record in series})
+            best = [min(record["seconds"] for record in series if record["hosts"] == size) for size in sizes]
+            axes.plot(sizes, best, line, color=colour, marker="o", label=f"{tool}: {label}")
     axes.set(xlabel="hosts", ylabel="seconds", xticks=sizes, ylim=0)
     axes.grid(color="#e5e7eb")
     axes.spines[["top", "right"]].set_visible(False)

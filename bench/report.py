@@ -24,47 +24,47 @@ MANY = 500
 Record = Mapping[str, Any]
 
 
-def _of(records: Iterable[Record], key: str, **wanted: object) -> list[float]:
-    return [float(one[key]) for one in records if key in one and all(one[name] == value for name, value in wanted.items())]
+def _of(records: Iterable[Record], key: str, **criteria: object) -> list[float]:
+    return [float(record[key]) for record in records if key in record and all(record[name] == value for name, value in criteria.items())]
 
 
 def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
     return "\n".join("| %s |" % " | ".join(row) for row in (head, ["---"] * len(head), *rows))
 
 
-def _ratio(records: Sequence[Record], hosts: int, what: str, who: str) -> str:
+def _ratio(records: Sequence[Record], hosts: int, run_kind: str, tool: str) -> str:
     """Return how many times as long site.yml takes."""
-    ours, others = (statistics.median(_of(records, "seconds", hosts=hosts, what=what, who=name)) for name in (SITE, who))
-    return "-" if who == SITE else "%.2f" % (ours / others)
+    ours, others = (statistics.median(_of(records, "seconds", hosts=hosts, what=run_kind, who=name)) for name in (SITE, tool))
+    return "-" if tool == SITE else "%.2f" % (ours / others)
 
 
-def comparison(records: Sequence[Record], what: str) -> str:
+def comparison(records: Sequence[Record], run_kind: str) -> str:
     hosts = min(record["hosts"] for record in records)
     rows = []
-    for who in dict.fromkeys(record["who"] for record in records if record["hosts"] == hosts):
-        seconds, cpu, moved = (_of(records, key, hosts=hosts, what=what, who=who) for key in ("seconds", "cpu", "moved"))
-        modules = _of(records, "executions", hosts=hosts, what=what, who=who)
+    for tool in dict.fromkeys(record["who"] for record in records if record["hosts"] == hosts):
+        seconds, cpu, moved = (_of(records, key, hosts=hosts, what=run_kind, who=tool) for key in ("seconds", "cpu", "moved"))
+        modules = _of(records, "executions", hosts=hosts, what=run_kind, who=tool)
         rows.append(
             (
-                who,
+                tool,
                 "%.1f / %.1f s" % (min(seconds), statistics.median(seconds)),
-                _ratio(records, hosts, what, who),
+                _ratio(records, hosts, run_kind, tool),
                 "%.1f s" % statistics.median(cpu),
                 "%.2f MB" % (statistics.median(moved) / 1e6),
                 "%d" % modules[0] if modules else "-",
             )
         )
-    head = (WHAT[what], "min / median", "site.yml takes, times as long", "processor time of the controller", "moved", "module executions")
+    head = (WHAT[run_kind], "min / median", "site.yml takes, times as long", "processor time of the controller", "moved", "module executions")
     return _table(head, rows)
 
 
 def growth(records: Sequence[Record]) -> str:
     sizes = sorted({record["hosts"] for record in records})
     rows = []
-    for who, what in ((SITE, "first"), (FLOOR, "first"), (SITE, "again"), (FLOOR, "again")):
-        found = [min(_of(records, "seconds", hosts=size, what=what, who=who)) for size in sizes]
-        more = (found[-1] - found[0]) / (sizes[-1] - sizes[0])
-        rows.append(("%s, %s" % (who, WHAT[what]), *("%.1f s" % seconds for seconds in found), "%.2f s" % more))
+    for tool, run_kind in ((SITE, "first"), (FLOOR, "first"), (SITE, "again"), (FLOOR, "again")):
+        durations = [min(_of(records, "seconds", hosts=size, what=run_kind, who=tool)) for size in sizes]
+        per_host = (durations[-1] - durations[0]) / (sizes[-1] - sizes[0])
+        rows.append(("%s, %s" % (tool, WHAT[run_kind]), *("%.1f s" % seconds for seconds in durations), "%.2f s" % per_host))
     return _table(("", *("%d hosts" % size for size in sizes), "for each more"), rows)
 
 
@@ -72,11 +72,11 @@ def model(records: Sequence[Record]) -> str:
     """Estimate the controller's processor time for many hosts, if the controller does nothing else."""
     sizes = sorted({record["hosts"] for record in records})
     sentences = []
-    for what in ("first", "again"):
-        least, most = (min(_of(records, "cpu", hosts=size, what=what, who=SITE)) for size in (sizes[0], sizes[-1]))
-        each = (most - least) / (sizes[-1] - sizes[0])
-        whole = least + each * (MANY - sizes[0])
-        sentences.append("%s: %.2f s for each host, %.0f s for %d hosts" % (WHAT[what], each, whole, MANY))
+    for run_kind in ("first", "again"):
+        least, most = (min(_of(records, "cpu", hosts=size, what=run_kind, who=SITE)) for size in (sizes[0], sizes[-1]))
+        per_host = (most - least) / (sizes[-1] - sizes[0])
+        total = least + per_host * (MANY - sizes[0])
+        sentences.append("%s: %.2f s for each host, %.0f s for %d hosts" % (WHAT[run_kind], per_host, total, MANY))
     return "Processor time of the controller, by these figures: %s. Divide it by the controller's processors." % "; ".join(sentences)
 
 

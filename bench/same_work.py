@@ -33,5 +33,5 @@ class Scripts:
     @classmethod
     def of(cls, field: Field) -> Scripts:
         member, node = next(iter(field.cluster.members.values())), next(iter(field.cluster.nodes.values()))
-        words = {"nodes": " ".join(field.cluster.nodes.values()), "node": node, "shards": field.shards, "table": TABLE}
-        return cls(_LED % (member, NAME), (_SERVED + PROOF) % dict(words, create=CREATE % TABLE))
+        placeholders = {"nodes": " ".join(field.cluster.nodes.values()), "node": node, "shards": field.shards, "table": TABLE}
+        return cls(_LED % (member, NAME), (_SERVED + PROOF) % dict(placeholders, create=CREATE % TABLE))

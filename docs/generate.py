@@ -36,7 +36,7 @@ _MARKUP = re.compile(r"\b(?:C|O|V|M|RV)\(([^)]*)\)")
 
 
 def readme(role: str) -> str:
-    """The whole text of a role's README."""
+    """Return a role's README."""
     with (ROLES / role / "meta" / "argument_specs.yml").open(encoding="utf-8") as stream:
         entries: Dict[str, Dict[str, Any]] = yaml.safe_load(stream)["argument_specs"]
     main = entries.pop("main")
@@ -58,10 +58,10 @@ def readme(role: str) -> str:
 
 
 def _row(name: str, option: Dict[str, Any], change: Optional[str]) -> str:
-    words = " ".join(_texts(option["description"]))
+    description = " ".join(_texts(option["description"]))
     if "choices" in option:
-        words = "One of %s. %s" % (", ".join("`%s`" % choice for choice in option["choices"]), words)
-    return "| %s |" % " | ".join(["`%s`" % name, option["type"], _default(option), *([change] if change else []), words])
+        description = "One of %s. %s" % (", ".join("`%s`" % choice for choice in option["choices"]), description)
+    return "| %s |" % " | ".join(["`%s`" % name, option["type"], _default(option), *([change] if change else []), description])
 
 
 def _default(option: Dict[str, Any]) -> str:
@@ -80,7 +80,7 @@ def _texts(description: Any) -> List[str]:
 
 
 def inputs() -> str:
-    """The page of the variables that are no option of one role."""
+    """Return the page of the variables that aren't role options."""
     lines = [
         "# Inputs of the playbooks",
         "",
@@ -99,13 +99,13 @@ def inputs() -> str:
 
 
 def main(check: bool) -> int:
-    wanted = {"roles/%s/README.md" % role: readme(role) for role in sorted(path.parents[1].name for path in ROLES.glob("*/meta/argument_specs.yml"))}
-    wanted["docs/configuration.md"] = schema_page.page()
-    wanted["docs/inputs.md"] = inputs()
-    stale = [name for name, text in wanted.items() if not (ROOT / name).exists() or (ROOT / name).read_text(encoding="utf-8") != text]
+    pages = {"roles/%s/README.md" % role: readme(role) for role in sorted(path.parents[1].name for path in ROLES.glob("*/meta/argument_specs.yml"))}
+    pages["docs/configuration.md"] = schema_page.page()
+    pages["docs/inputs.md"] = inputs()
+    stale = [name for name, text in pages.items() if not (ROOT / name).exists() or (ROOT / name).read_text(encoding="utf-8") != text]
     for name in stale:
         if not check:
-            (ROOT / name).write_text(wanted[name], encoding="utf-8")
+            (ROOT / name).write_text(pages[name], encoding="utf-8")
         print("%s %s" % (name, "is out of date: run make schema-docs" if check else "written"))
     return 1 if check and stale else 0
 

@@ -1,4 +1,4 @@
-"""Renders configuration.md out of the schemas in plugins/plugin_utils/schema/versions. generate.py writes it."""
+"""Render configuration.md from the schemas in plugins/plugin_utils/schema/versions. generate.py writes it."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ How to read the tables:
 
 
 def page() -> str:
-    """The whole text of configuration.md, of the newest version of each daemon."""
+    """Return configuration.md for the newest version of each daemon."""
     lines = [INTRO]
     for daemon in ("horaemeta", "horaedb"):
         schema = schema_keys.load(daemon, schema_keys.versions(daemon)[-1])
@@ -54,13 +54,13 @@ def page() -> str:
 
 
 def _unknown(schema: Schema) -> List[str]:
-    known = ", ".join(schema_keys.versions(schema.daemon))
-    what = (
+    versions = ", ".join(schema_keys.versions(schema.daemon))
+    behaviour = (
         "doesn't start with an unknown root table, and ignores any other unknown key"
         if schema.unknown_root == "fatal"
         else "ignores every unknown key"
     )
-    return ["%s %s. Versions whose keys are known: %s." % (schema.title, what, known), ""]
+    return ["%s %s. Versions whose keys are known: %s." % (schema.title, behaviour, versions), ""]
 
 
 def _tables(schema: Schema) -> Iterator[str]:
@@ -76,10 +76,10 @@ def _table(schema: Schema, table: Table, path: str, level: str) -> Iterator[str]
         for node in keys:
             yield _row(schema, node, "%s.%s" % (path, node.name) if path else node.name)
         yield ""
-    below = "###" if not path else level
+    sublevel = "###" if not path else level
     for node in table.keys.values():
         if isinstance(node, Table):
-            yield from _table(schema, node, "%s.%s" % (path, node.name) if path else node.name, below)
+            yield from _table(schema, node, "%s.%s" % (path, node.name) if path else node.name, sublevel)
     common = set(table.keys)
     for kind, variant in table.variants.items():
         own = Table(variant.name, {name: node for name, node in variant.keys.items() if name not in common}, doc=variant.doc)
@@ -117,13 +117,13 @@ def _row(schema: Schema, node: Key, path: str) -> str:
         doc.append("Set by the collection.")
     change = "" if node.danger == schema_keys.RESTART else node.danger
     environment = "`%s`" % node.env if node.env else ""
-    return "| `%s` | %s | %s | %s | %s | %s |" % (node.name, _takes(node), _default(node), environment, change, " ".join(doc))
+    return "| `%s` | %s | %s | %s | %s | %s |" % (node.name, _accepted_values(node), _default(node), environment, change, " ".join(doc))
 
 
-def _takes(node: Key) -> str:
+def _accepted_values(node: Key) -> str:
     if node.choices:
         return ", ".join("`%s`" % choice for choice in node.choices)
-    words = {
+    type_names = {
         "uint": "number",
         "int": "number",
         "u32": "number below 2^32",
@@ -138,7 +138,7 @@ def _takes(node: Key) -> str:
         "trace_filter": "`off`, `error`, `warn`, `info`, `debug`, `trace`, or directives such as `info,horaedb=debug`",
         "root_path": "path with its /",
     }
-    text = words.get(node.type, node.type)
+    text = type_names.get(node.type, node.type)
     if node.unit:
         text += " (%s)" % node.unit
     if node.min not in (None, 0):
@@ -157,7 +157,7 @@ def _environment(schema: Schema) -> Iterator[str]:
     if schema.environment:
         yield from ("### Environment of %s that is no key" % schema.title, "", "| variable | takes | default | |", "|---|---|---|---|")
         for key in schema.environment.values():
-            yield "| `%s` | %s | %s | %s |" % (key.name, _takes(key), _default(key), key.doc)
+            yield "| `%s` | %s | %s | %s |" % (key.name, _accepted_values(key), _default(key), key.doc)
         yield ""
 
 

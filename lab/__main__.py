@@ -18,8 +18,8 @@ INTERRUPTED = 130
 
 
 def _up(options: argparse.Namespace) -> None:
-    wanted = parse_hosts(options.host, options.without_python)
-    hosts.up(Lab(options.name), wanted, options.distro, options.inventory)
+    lab_hosts = parse_hosts(options.host, options.without_python)
+    hosts.up(Lab(options.name), lab_hosts, options.distro, options.inventory)
 
 
 def _down(options: argparse.Namespace) -> None:
@@ -30,10 +30,10 @@ def _down(options: argparse.Namespace) -> None:
 
 
 def _list(_options: argparse.Namespace) -> None:
-    for one in hosts.containers():
-        state = "running" if one.running else "stopped"
-        elsewhere = "" if one.is_ours() else f"  (of {one.checkout})"
-        announce(f"{one.lab:24} {one.host:16} {one.address:16} {state:8} {one.kind}{elsewhere}")
+    for container in hosts.containers():
+        state = "running" if container.running else "stopped"
+        elsewhere = "" if container.is_ours() else f"  (of {container.checkout})"
+        announce(f"{container.lab:24} {container.host:16} {container.address:16} {state:8} {container.kind}{elsewhere}")
 
 
 def _exec(options: argparse.Namespace) -> None:
@@ -76,8 +76,8 @@ def _demo(_options: argparse.Namespace) -> None:
 
 
 def _test(options: argparse.Namespace) -> int:
-    wanted = [*options.stage, *(f"{stages.MOLECULE_PREFIX}{name}" for name in options.scenario)]
-    return testing.run(wanted, options.keep_going, options.minutes, options.suite)
+    stage_names = [*options.stage, *(f"{stages.MOLECULE_PREFIX}{name}" for name in options.scenario)]
+    return testing.run(stage_names, options.keep_going, options.minutes, options.suite)
 
 
 def _docs(_options: argparse.Namespace) -> None:

@@ -66,9 +66,9 @@ def parse(name: str, text: str) -> list[Source]:
     return list(_from_deb822(text) if name.endswith(".sources") else _from_one_line(text))
 
 
-def for_distro(sources: Iterable[Source], here: str, wanted: str) -> list[Source]:
+def for_distro(sources: Iterable[Source], local_release: str, target_release: str) -> list[Source]:
     """Convert this machine's Debian sources to another Debian release."""
-    suites = {here + ending: wanted + ending for ending in SUITE_ENDINGS}
+    suites = {local_release + ending: target_release + ending for ending in SUITE_ENDINGS}
     return [Source(source.uri, suites[source.suite], source.options) for source in sources if source.suite in suites]
 
 

@@ -18,9 +18,9 @@ MUST_HAVE = ("README.md", "LICENSE", "LICENSES/", "MANIFEST.json", "playbooks/si
 
 
 def wrong_contents(names: Iterable[str]) -> list[str]:
-    listed = list(names)
-    extra = [f"{name} must not be in it" for name in LEFT_OUT if any(entry.startswith(name) for entry in listed)]
-    missing = [f"{name} is missing" for name in MUST_HAVE if not any(entry.startswith(name) for entry in listed)]
+    entries = list(names)
+    extra = [f"{name} must not be in it" for name in LEFT_OUT if any(entry.startswith(name) for entry in entries)]
+    missing = [f"{name} is missing" for name in MUST_HAVE if not any(entry.startswith(name) for entry in entries)]
     return extra + missing
 
 
@@ -28,9 +28,9 @@ def _built(context: Context, folder: Path) -> Path:
     context.call("ansible-galaxy", "collection", "build", "--force", "--output-path", str(folder))
     [archive] = folder.glob("*.tar.gz")
     with tarfile.open(archive) as content:
-        wrong = wrong_contents(content.getnames())
-    if wrong:
-        raise LabError(f"{archive.name}: {'; '.join(wrong)}; see build_ignore in {ROOT / 'galaxy.yml'}")
+        problems = wrong_contents(content.getnames())
+    if problems:
+        raise LabError(f"{archive.name}: {'; '.join(problems)}; see build_ignore in {ROOT / 'galaxy.yml'}")
     return archive
 
 
@@ -41,22 +41,22 @@ def playbooks(installed: Path) -> list[str]:
 def _install_and_load(context: Context, archive: Path, folder: Path) -> None:
     installed = folder / "installed"
     # The checkout's ansible.cfg would make Ansible find the checkout instead. A separate ANSIBLE_HOME keeps the caches of the ansible-core versions apart.
-    outside = {"ANSIBLE_CONFIG": str(folder / "none.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(installed), "ANSIBLE_HOME": str(folder / "home")}
-    context.call("ansible", "--version", cwd=folder, extra=outside)
+    isolated_env = {"ANSIBLE_CONFIG": str(folder / "none.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(installed), "ANSIBLE_HOME": str(folder / "home")}
+    context.call("ansible", "--version", cwd=folder, extra=isolated_env)
     install = ("ansible-galaxy", "collection", "install", str(archive), "--offline", "--collections-path", str(installed))
-    context.call(*install, cwd=folder, extra=outside)
-    context.call("ansible-doc", "--type", "module", "horaedb.cluster.topology_check", cwd=folder, extra=outside, quiet=True)
+    context.call(*install, cwd=folder, extra=isolated_env)
+    context.call("ansible-doc", "--type", "module", "horaedb.cluster.topology_check", cwd=folder, extra=isolated_env, quiet=True)
     playbook = ("ansible-playbook", "--inventory", str(ROOT / "inventories" / "cluster"))
     # One command for all playbooks: three commands for each playbook take ten times as long.
-    for wanted in (["--syntax-check"], ["--list-hosts", "--list-tasks", "--list-tags"]):
-        context.log(f"{' '.join(wanted)} of {', '.join(playbooks(installed))}")
-        context.call(*playbook, *wanted, *playbooks(installed), cwd=folder, extra=outside, quiet=True)
+    for options in (["--syntax-check"], ["--list-hosts", "--list-tasks", "--list-tags"]):
+        context.log(f"{' '.join(options)} of {', '.join(playbooks(installed))}")
+        context.call(*playbook, *options, *playbooks(installed), cwd=folder, extra=isolated_env, quiet=True)
 
 
 def check(context: Context) -> None:
     with tempfile.TemporaryDirectory(prefix="artifact-") as name:
         archive = _built(context, Path(name))
-        for number, one in enumerate((context, *cores.contexts(context))):
+        for number, core_context in enumerate((context, *cores.contexts(context))):
             folder = Path(name) / str(number)
             folder.mkdir()
-            _install_and_load(one, archive, folder)
+            _install_and_load(core_context, archive, folder)

@@ -39,7 +39,7 @@ def _clean_engine() -> list[str]:
     """Remove this checkout's labs. Return the other checkouts that still have labs."""
     for lab in hosts.labs_here():
         hosts.down(lab)
-    others = sorted({one.checkout for one in hosts.containers()})
+    others = sorted({container.checkout for container in hosts.containers()})
     if not others:
         _remove_images()
     announce(dockerd.stop_if_started_here())
@@ -47,11 +47,11 @@ def _clean_engine() -> list[str]:
 
 
 def run() -> None:
-    why = engine.why_unusable()
-    if why is None:
+    reason = engine.why_unusable()
+    if reason is None:
         others = _clean_engine()
     else:
-        announce(f"no engine answers ({why}), so no hosts or images were looked for")
+        announce(f"no engine answers ({reason}), so no hosts or images were looked for")
         others = []
     _remove(ROOT / name for name in MADE_IN_CHECKOUT)
     if others:

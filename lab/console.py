@@ -33,7 +33,7 @@ def run(
 ) -> subprocess.CompletedProcess[str]:
     """Run a command and capture its output. If it fails, the error contains the last lines of the output."""
     try:
-        done = subprocess.run(
+        raw_result = subprocess.run(
             list(argv),
             input=stdin,
             stdin=subprocess.DEVNULL if stdin is None else None,
@@ -48,11 +48,11 @@ def run(
     except subprocess.TimeoutExpired as error:
         raise LabError(f"`{' '.join(argv)}` was not done within {timeout:.0f} s") from error
     result = subprocess.CompletedProcess(
-        done.args, done.returncode, done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
+        raw_result.args, raw_result.returncode, raw_result.stdout.decode(errors="replace"), raw_result.stderr.decode(errors="replace")
     )
     if check and result.returncode != 0:
-        words = (result.stderr.strip() or result.stdout.strip()).splitlines()[-15:]
-        raise LabError(f"`{' '.join(argv)}` failed with exit code {result.returncode}:\n  " + "\n  ".join(words))
+        last_lines = (result.stderr.strip() or result.stdout.strip()).splitlines()[-15:]
+        raise LabError(f"`{' '.join(argv)}` failed with exit code {result.returncode}:\n  " + "\n  ".join(last_lines))
     return result
 
 
@@ -60,9 +60,9 @@ def wait_until(missing: Callable[[], Optional[str]], timeout: float, interval: f
     """Poll `missing` until it returns None. On timeout, raise LabError with its last answer."""
     deadline = time.monotonic() + timeout
     while True:
-        what = missing()
-        if what is None:
+        problem = missing()
+        if problem is None:
             return
         if time.monotonic() > deadline:
-            raise LabError(f"after {timeout:.0f} s still waiting: {what}")
+            raise LabError(f"after {timeout:.0f} s still waiting: {problem}")
         time.sleep(interval)

@@ -64,17 +64,17 @@ def _is_simulator(address: str) -> bool:
 def _play(playbook: Path, bin_folder: Path, variables: Mapping[str, str]) -> None:
     command = [str(bin_folder / "ansible-playbook"), "-i", str(INVENTORY.parent), str(playbook)]
     announce(f"\n$ ansible-playbook -i {INVENTORY.parent.relative_to(ROOT)} {playbook.relative_to(ROOT)}")
-    done = subprocess.run(command, cwd=ROOT, env=variables, check=False)
-    if done.returncode != 0:
+    result = subprocess.run(command, cwd=ROOT, env=variables, check=False)
+    if result.returncode != 0:
         raise LabError(f"{playbook.relative_to(ROOT)} failed; the hosts are still there: `python3 -m lab list`, and `make demo` resumes from here")
 
 
 def run() -> None:
     started = time.monotonic()
     bin_folder = environment.ensure("demo", (environment.VENV, environment.ENGINE))
-    chosen = binaries.ensure(str(bin_folder / "python"))
+    binary_paths = binaries.ensure(str(bin_folder / "python"))
     hosts.up(LAB, [*MEMBERS, *NODES], recipe.default_distro(), INVENTORY)
-    variables = {**environment.variables(bin_folder), **chosen}
+    variables = {**environment.variables(bin_folder), **binary_paths}
     _play(ROOT / "site.yml", bin_folder, variables)
     _play(ROOT / "playbooks" / "status.yml", bin_folder, variables)
     address = hosts.find(LAB, NODES[0].name).address

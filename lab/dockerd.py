@@ -38,9 +38,9 @@ def _identity(pid: int) -> Optional[str]:
 def _started_here() -> Optional[int]:
     if not PID_FILE.exists():
         return None
-    noted = PID_FILE.read_text().strip()
-    pid = int(noted.split()[0])
-    return pid if _identity(pid) == noted else None
+    saved_identity = PID_FILE.read_text().strip()
+    pid = int(saved_identity.split()[0])
+    return pid if _identity(pid) == saved_identity else None
 
 
 def _storage() -> list[str]:
@@ -64,8 +64,8 @@ def _start() -> None:
     wait_until(engine.why_unusable, START_TIMEOUT)
 
 
-def _advice(why: str) -> str:
-    if "permission denied" in why.lower():
+def _advice(reason: str) -> str:
+    if "permission denied" in reason.lower():
         return "type: sudo usermod --append --groups docker $USER  and log in again"
     return "start it; on most machines: sudo systemctl start docker"
 
@@ -78,8 +78,8 @@ def _lacks_engine() -> bool:
 
 
 def ensure() -> None:
-    why = engine.why_unusable()
-    if why is None:
+    reason = engine.why_unusable()
+    if reason is None:
         return
     with locked("dockerd"):
         if _lacks_engine():
@@ -87,11 +87,11 @@ def ensure() -> None:
         if shutil.which("docker") is None:
             # In Debian 13 the client is a separate package.
             packages.install({"docker-cli": "starts and stops the hosts of the lab"})
-        why = engine.why_unusable()
-        if why is None:
+        reason = engine.why_unusable()
+        if reason is None:
             return
         if os.geteuid() != 0 or shutil.which("dockerd") is None:
-            raise LabError(f"no container engine can be used here: {why}\n{_advice(why)}")
+            raise LabError(f"no container engine can be used here: {reason}\n{_advice(reason)}")
         _start()
 
 

@@ -26,12 +26,12 @@ def succeeds(*args: str) -> bool:
 def why_unusable() -> Optional[str]:
     """Return None if an engine answers, else the reason why it doesn't."""
     try:
-        done = run(["docker", "version", "--format", "{{.Server.Version}}"], check=False, timeout=20)
+        result = run(["docker", "version", "--format", "{{.Server.Version}}"], check=False, timeout=20)
     except LabError as error:
         return str(error)
-    if done.returncode == 0 and done.stdout.strip():
+    if result.returncode == 0 and result.stdout.strip():
         return None
-    return (done.stderr.strip() or "no answer").splitlines()[-1]
+    return (result.stderr.strip() or "no answer").splitlines()[-1]
 
 
 @functools.lru_cache(maxsize=1)
@@ -62,6 +62,6 @@ def systemd_flags(cgroups: int) -> Sequence[str]:
     flags += ["--restart=unless-stopped"]
     if cgroups == 1:
         # systemd 256 and 257 boot on cgroup v1 only with these options. Older versions ignore them.
-        words = "systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"
-        flags += [f"--env=SYSTEMD_PROC_CMDLINE={words}"]
+        kernel_options = "systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"
+        flags += [f"--env=SYSTEMD_PROC_CMDLINE={kernel_options}"]
     return flags

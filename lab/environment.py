@@ -36,8 +36,8 @@ def _suitable_python() -> str:
     python = venvs.find_python(OLDEST_PYTHON)
     if python:
         return python
-    wanted = ".".join(map(str, OLDEST_PYTHON))
-    raise LabError(f"ansible-core needs Python {wanted} or newer on this machine; {sys.executable} is {sys.version.split()[0]}: install python{wanted}")
+    version = ".".join(map(str, OLDEST_PYTHON))
+    raise LabError(f"ansible-core needs Python {version} or newer on this machine; {sys.executable} is {sys.version.split()[0]}: install python{version}")
 
 
 def venv_path(purpose: str) -> Path:
@@ -60,8 +60,8 @@ def _make_wheels(distro: str) -> None:
         pins = Path(folder) / "constraints"
         pins.write_text(run([*pip, "list", "--format=freeze"], timeout=60).stdout)
         wheels = Path(folder) / "wheels"
-        kind = ["--only-binary=:all:", "--python-version", PYTHONS[distro], "--constraint", str(pins)]
-        run([*pip, "download", "--dest", str(wheels), *kind, "--requirement", str(REQUIREMENTS["demo"]), "pip"], timeout=venvs.PIP_TIMEOUT)
+        options = ["--only-binary=:all:", "--python-version", PYTHONS[distro], "--constraint", str(pins)]
+        run([*pip, "download", "--dest", str(wheels), *options, "--requirement", str(REQUIREMENTS["demo"]), "pip"], timeout=venvs.PIP_TIMEOUT)
         wheels.rename(target)
 
 
@@ -70,12 +70,12 @@ def _has(tool: str) -> bool:
 
 
 def _fetch_tools(tool: str) -> None:
-    reason, wanted = TOOL_PACKAGES[tool]
+    reason, programs = TOOL_PACKAGES[tool]
     if shutil.which("apt-get") is None or shutil.which("dpkg") is None:
-        raise LabError(f"the tests need {' and '.join(wanted.values())}: put them on PATH")
-    announce(f"unpacking {' and '.join(wanted)} into {TOOLS}, {reason}; no package is installed")
+        raise LabError(f"the tests need {' and '.join(programs.values())}: put them on PATH")
+    announce(f"unpacking {' and '.join(programs)} into {TOOLS}, {reason}; no package is installed")
     with tempfile.TemporaryDirectory(prefix="tools-", dir=CACHE) as folder:
-        download = ["apt-get", "download", "--quiet", *wanted]
+        download = ["apt-get", "download", "--quiet", *programs]
         # apt downloads as an unprivileged user, who can't write to a private folder.
         Path(folder).chmod(0o755)
         if run(download, cwd=Path(folder), check=False, timeout=300).returncode != 0:
@@ -143,9 +143,9 @@ def ensure(purpose: str, parts: Collection[str] = EVERYTHING) -> Path:
     packages.install(_missing_packages(purpose, parts, distro))
     # These mostly wait for downloads, so run them in parallel.
     with ThreadPoolExecutor() as pool:
-        making = [pool.submit(make, purpose, parts, distro) for make in (_ensure_environments, _ensure_tools, _ensure_image)]
-    for one in making:
-        one.result()
+        futures = [pool.submit(make, purpose, parts, distro) for make in (_ensure_environments, _ensure_tools, _ensure_image)]
+    for future in futures:
+        future.result()
     return venv / "bin"
 
 

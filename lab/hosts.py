@@ -54,10 +54,10 @@ def containers(lab: Optional[Lab] = None) -> list[Container]:
         return []
     # Another lab may remove a container between the two commands, so ignore the exit code.
     answer = run(["docker", "inspect", *ids], check=False).stdout
-    listed = [_container(entry) for entry in json.loads(answer)]
+    all_containers = [_container(entry) for entry in json.loads(answer)]
     return sorted(
-        (one for one in listed if lab is None or (one.is_ours() and one.lab == lab.name)),
-        key=lambda one: (one.checkout, one.lab, one.host),
+        (container for container in all_containers if lab is None or (container.is_ours() and container.lab == lab.name)),
+        key=lambda container: (container.checkout, container.lab, container.host),
     )
 
 
@@ -114,8 +114,8 @@ def _wait_for_boot(lab: Lab, host: Host, address: str) -> None:
     try:
         wait_until(lambda: _still_booting(container, address), BOOT_TIMEOUT)
     except LabError as error:
-        last = run(["docker", "logs", "--tail", "15", container], check=False)
-        raise LabError(f"{error}\nits console:\n{last.stdout}{last.stderr}") from error
+        logs = run(["docker", "logs", "--tail", "15", container], check=False)
+        raise LabError(f"{error}\nits console:\n{logs.stdout}{logs.stderr}") from error
 
 
 def _has_private_users(container: str) -> bool:
@@ -125,13 +125,13 @@ def _has_private_users(container: str) -> bool:
 
 def allow_inotify(hosts: int, limit_file: Path = INOTIFY_LIMIT) -> None:
     """Raise the limit of inotify instances if necessary. It applies to all containers of the machine together."""
-    wanted = hosts * INOTIFY_PER_HOST
-    if not limit_file.exists() or int(limit_file.read_text()) >= wanted:
+    needed_instances = hosts * INOTIFY_PER_HOST
+    if not limit_file.exists() or int(limit_file.read_text()) >= needed_instances:
         return
     if os.geteuid() != 0:
-        raise LabError(f"{hosts} hosts need more inotify instances; type: sudo sysctl fs.inotify.max_user_instances={wanted * 2}")
-    announce(f"raising fs.inotify.max_user_instances from {limit_file.read_text().strip()} to {wanted * 2}, for {hosts} hosts")
-    limit_file.write_text(str(wanted * 2))
+        raise LabError(f"{hosts} hosts need more inotify instances; type: sudo sysctl fs.inotify.max_user_instances={needed_instances * 2}")
+    announce(f"raising fs.inotify.max_user_instances from {limit_file.read_text().strip()} to {needed_instances * 2}, for {hosts} hosts")
+    limit_file.write_text(str(needed_instances * 2))
 
 
 def _addresses(hosts: Sequence[Host], kept: Mapping[str, str], subnet: ipaddress.IPv4Network) -> dict[str, str]:
@@ -148,9 +148,9 @@ def _alone(lab: Lab) -> Iterator[None]:
         yield
 
 
-def _has_our_keys(lab: Lab, one: Container) -> bool:
+def _has_our_keys(lab: Lab, container: Container) -> bool:
     """Return False if the container was never started, or if `make clean` deleted its keys while no engine answered: new keys don't match it."""
-    return one.status != "created" and keys.exists(lab.folder / "id_ed25519") and keys.exists(lab.folder / one.host)
+    return container.status != "created" and keys.exists(lab.folder / "id_ed25519") and keys.exists(lab.folder / container.host)
 
 
 def up(lab: Lab, hosts: Sequence[Host], distro: str, inventory_path: Optional[Path] = None) -> Path:
@@ -166,10 +166,14 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
     subnet = network.ensure(lab, _labels(lab))
     kinds = {host.name: _kind(host, image_tag) for host in hosts}
     existing = containers(lab)
-    kept = {one.host: one for one in existing if kinds.get(one.host) == one.kind and one.address and _has_our_keys(lab, one)}
-    _remove([lab.container(one.host) for one in existing if one.host not in kept])
+    kept = {
+        container.host: container
+        for container in existing
+        if kinds.get(container.host) == container.kind and container.address and _has_our_keys(lab, container)
+    }
+    _remove([lab.container(container.host) for container in existing if container.host not in kept])
     allow_inotify(len(containers()) - len(kept) + len(hosts))
-    addresses = _addresses(hosts, {name: one.address for name, one in kept.items()}, subnet)
+    addresses = _addresses(hosts, {name: container.address for name, container in kept.items()}, subnet)
 
     authorized = keys.ensure_key(lab.folder / "id_ed25519", f"lab {lab.name}")
     public_keys = {host.name: keys.ensure_key(lab.folder / host.name, host.name) for host in hosts}
@@ -191,8 +195,8 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
     private_users = _has_private_users(lab.container(hosts[0].name))
     write_atomically(target, inventory.render(hosts, addresses, lab.folder / "id_ed25519", known_hosts, private_users))
     write_atomically(lab.folder / "lab.json", json.dumps({"inventory": str(target)}))
-    made = len(hosts) - len(kept)
-    announce(f"lab {lab.name}: {len(hosts)} hosts up in {time.monotonic() - started:.1f} s ({made} created), inventory {target}")
+    created_count = len(hosts) - len(kept)
+    announce(f"lab {lab.name}: {len(hosts)} hosts up in {time.monotonic() - started:.1f} s ({created_count} created), inventory {target}")
     return target
 
 
@@ -203,7 +207,7 @@ def _remove(names: Sequence[str]) -> None:
 
 def labs_here() -> list[Lab]:
     """Return the labs of this checkout, including those with only a folder or only containers left."""
-    names = {one.lab for one in containers() if one.is_ours()}
+    names = {container.lab for container in containers() if container.is_ours()}
     ending = f"-{CHECKOUT_TAG}"
     if LABS.is_dir():
         names |= {path.name[: -len(ending)] for path in LABS.iterdir() if path.name.endswith(ending)}
@@ -213,24 +217,24 @@ def labs_here() -> list[Lab]:
 def down(lab: Lab) -> None:
     with _alone(lab):
         hosts = containers(lab)
-        _remove([lab.container(one.host) for one in hosts])
+        _remove([lab.container(container.host) for container in hosts])
         if network.subnet_of(lab) is not None:
             engine.docker("network", "rm", lab.network)
-        notes = lab.folder / "lab.json"
-        if notes.exists():
+        state_file = lab.folder / "lab.json"
+        if state_file.exists():
             # Its addresses may soon belong to other hosts.
-            Path(json.loads(notes.read_text())["inventory"]).unlink(missing_ok=True)
+            Path(json.loads(state_file.read_text())["inventory"]).unlink(missing_ok=True)
         if lab.folder.exists():
             shutil.rmtree(lab.folder)
     announce(f"lab {lab.name}: removed, {len(hosts)} hosts")
 
 
 def find(lab: Lab, host: str) -> Container:
-    for one in containers(lab):
-        if one.host == host:
-            return one
-    known = ", ".join(one.host for one in containers(lab)) or "none"
-    raise LabError(f"lab {lab.name} has no host {host}; it has: {known}")
+    for container in containers(lab):
+        if container.host == host:
+            return container
+    host_names = ", ".join(container.host for container in containers(lab)) or "none"
+    raise LabError(f"lab {lab.name} has no host {host}; it has: {host_names}")
 
 
 def ssh_command(lab: Lab, host: str, user: str, command: Sequence[str]) -> list[str]:

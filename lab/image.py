@@ -36,9 +36,9 @@ def _build(distro: str) -> None:
     with tempfile.TemporaryDirectory(prefix="image-", dir=CACHE) as folder:
         tarball = Path(folder) / "root.tar"
         argv, sources = build_command(distro, tarball, apt.sources_for(distro))
-        done = run(argv, stdin=sources.encode(), timeout=BUILD_TIMEOUT, check=False)
-        if done.returncode != 0:
-            raise LabError(f"mmdebstrap could not make a {distro}:\n{done.stderr[-3000:].strip()}")
+        result = run(argv, stdin=sources.encode(), timeout=BUILD_TIMEOUT, check=False)
+        if result.returncode != 0:
+            raise LabError(f"mmdebstrap could not make a {distro}:\n{result.stderr[-3000:].strip()}")
         changes = ['--change=CMD ["/sbin/init"]', "--change=ENV container=docker"]
         engine.docker("import", *changes, str(tarball), recipe.tag(distro), timeout=BUILD_TIMEOUT)
     announce(f"image {recipe.tag(distro)} made in {time.monotonic() - started:.0f} s")

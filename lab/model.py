@@ -49,18 +49,18 @@ class Lab:
 def parse_host(text: str) -> Host:
     """Parse a host such as `db1:horaedb`, `both1:horaemeta,horaedb` or, without a group, `other1`."""
     name, _, groups = text.partition(":")
-    wanted = tuple(group for group in groups.split(",") if group)
-    if not NAME.fullmatch(name) or not all(GROUP.fullmatch(group) for group in wanted):
+    group_names = tuple(group for group in groups.split(",") if group)
+    if not NAME.fullmatch(name) or not all(GROUP.fullmatch(group) for group in group_names):
         raise LabError(f"--host takes NAME or NAME:GROUP,GROUP such as meta1:horaemeta; {text!r} is not")
-    return Host(name, wanted)
+    return Host(name, group_names)
 
 
 def parse_hosts(texts: Sequence[str], without_python: Collection[str]) -> list[Host]:
     hosts = [parse_host(text) for text in texts]
     names = [host.name for host in hosts]
-    twice = sorted({name for name in names if names.count(name) > 1})
-    if twice:
-        raise LabError(f"named by more than one --host: {', '.join(twice)}")
+    duplicates = sorted({name for name in names if names.count(name) > 1})
+    if duplicates:
+        raise LabError(f"named by more than one --host: {', '.join(duplicates)}")
     unknown = sorted(set(without_python) - set(names))
     if unknown:
         raise LabError(f"--without-python names hosts that no --host has: {', '.join(unknown)}")

@@ -30,7 +30,7 @@ def locked(name: str) -> Iterator[None]:
 def write_atomically(path: Path, text: str, mode: int = 0o644) -> None:
     """Replace a file in one step, so that readers never see a partial file."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    fresh = path.with_name(f".{path.name}.{os.getpid()}")
-    fresh.touch(mode)
-    fresh.write_text(text)
-    fresh.replace(path)
+    temporary = path.with_name(f".{path.name}.{os.getpid()}")
+    temporary.touch(mode)
+    temporary.write_text(text)
+    temporary.replace(path)

@@ -16,9 +16,9 @@ from lab.reports import FAILED, FOLDER_VARIABLE, UNSTEADY
 HEAD, REST = 250, 650
 
 
-def shortened(words: str) -> str:
+def shortened(message: str) -> str:
     """Shorten a failure message to one line: its start, then the first failed task of a playbook, or else its end."""
-    line = " ".join(words.split())
+    line = " ".join(message.split())
     if len(line) <= HEAD + REST:
         return line
     failed = line.find("fatal: [")
@@ -40,9 +40,9 @@ class Unsteady:
         if str(report.outcome) == "rerun":
             self._first.append(report)
             crash = getattr(report.longrepr, "reprcrash", None)
-            words = f"{crash.path}:{crash.lineno}: {crash.message}" if crash else report.longreprtext
+            message = f"{crash.path}:{crash.lineno}: {crash.message}" if crash else report.longreprtext
             with open(self._path, "a", encoding="utf-8") as stream:
-                stream.write(f"{report.nodeid}: {shortened(words)}\n")
+                stream.write(f"{report.nodeid}: {shortened(message)}\n")
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
         """Print the failures of the first attempts. pytest itself only shows the last attempt, and nothing if that passed."""

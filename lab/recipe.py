@@ -10,7 +10,7 @@ from lab.console import LabError
 
 REPOSITORY = "horaedb-cluster-lab"
 DISTROS = ("bookworm", "bullseye", "trixie")
-# One variable turns the demo and every Molecule scenario to another release of Debian.
+# Selects another Debian release for the demo and every Molecule scenario.
 DISTRO_VARIABLE = "LAB_DISTRO"
 
 PACKAGES = (
@@ -36,8 +36,8 @@ SUDOERS = f"""\
 Defaults:{SUDO_USER_WITH_PASSWORD} timestamp_timeout=0
 """
 
-# A container has its kernel's boot id, which doesn't change when the container boots; a machine has a new one each time,
-# by which Ansible's `reboot` sees that it happened.
+# A container has its kernel's boot id, which doesn't change when the container boots.
+# Ansible's `reboot` needs a new id to detect the reboot.
 BOOT_ID_UNIT = """\
 [Unit]
 Description=Give this boot an id of its own
@@ -116,6 +116,6 @@ def default_distro() -> str:
 
 
 def tag(distro: str) -> str:
-    """The image's name carries a digest over all that goes in: a changed recipe is another image."""
+    """Return the image's name. It contains a digest of the recipe, so a change gives a new image."""
     digest = hashlib.sha256("\0".join((distro, *PACKAGES, CUSTOMIZE)).encode()).hexdigest()[:10]
     return f"{REPOSITORY}:{distro}-{digest}"

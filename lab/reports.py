@@ -148,7 +148,7 @@ def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
         counts = outcome.counts
         cells = ("-", "-", "-") if counts is None else (str(counts.passed), str(counts.failed), str(counts.skipped))
         lines.append(f"{outcome.stage:{width}}  {outcome.seconds:>5.0f} s {cells[0]:>7} {cells[1]:>7} {cells[2]:>8}  {outcome.verdict}")
-    lines += [f"{stage:{width}}  not run{why and ': '}{why}" for stage, why in not_run.items()]
+    lines += [f"{stage:{width}}  not run{reason and ': '}{reason}" for stage, reason in not_run.items()]
     lines += [f"skipped in {outcome.stage}: {skip.test}: {skip.reason}" for outcome in outcomes for skip in outcome.skips]
     lines += [f"last words of {outcome.stage}: {line}" for outcome in outcomes for line in outcome.last_words]
     # Print these last, because long logs are often cut to their end.
@@ -158,7 +158,7 @@ def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
 
 def closing_line(outcomes: Iterable[Outcome], omitted: int = 0) -> str:
     """Return the summary line. `omitted`: number of stages left out on a slow machine. They count as skipped, so that the line shows that tests are missing."""
-    ended = list(outcomes)
-    omitted += sum(outcome.unfinished for outcome in ended)
-    counted = sum((outcome.counts for outcome in ended if outcome.counts), Counts())
-    return f"{counted.passed} passed, {sum(outcome.failures for outcome in ended)} failed, {counted.skipped + omitted} skipped"
+    all_outcomes = list(outcomes)
+    omitted += sum(outcome.unfinished for outcome in all_outcomes)
+    total = sum((outcome.counts for outcome in all_outcomes if outcome.counts), Counts())
+    return f"{total.passed} passed, {sum(outcome.failures for outcome in all_outcomes)} failed, {total.skipped + omitted} skipped"

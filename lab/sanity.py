@@ -55,5 +55,5 @@ def check(context: Context) -> None:
 
 
 def check_other_cores(context: Context) -> None:
-    for one in cores.contexts(context):
-        check(one)
+    for core_context in cores.contexts(context):
+        check(core_context)

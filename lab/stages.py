@@ -109,8 +109,8 @@ def _lint(context: Context) -> None:
     )
     # Run all commands, so that one run shows every finding.
     # With the user's ANSIBLE_HOME, ansible-lint would find an old copy of the collection.
-    alone = {"ANSIBLE_HOME": str(context.reports / "ansible")}
-    failed = [command[0] for command in commands if context.exit_code(*command, extra=alone) != 0]
+    isolated_env = {"ANSIBLE_HOME": str(context.reports / "ansible")}
+    failed = [command[0] for command in commands if context.exit_code(*command, extra=isolated_env) != 0]
     if failed:
         raise LabError(f"findings of {', '.join(failed)}")
 
@@ -176,13 +176,13 @@ def every_stage() -> list[Stage]:
     ]
 
 
-def select(stages: Sequence[Stage], wanted: Sequence[str], suite: Optional[str] = None) -> list[Stage]:
+def select(stages: Sequence[Stage], requested_names: Sequence[str], suite: Optional[str] = None) -> list[Stage]:
     """Return the stages with the given names in their usual order, or else the stages of a suite or of both. `molecule` selects all scenarios."""
-    if not wanted:
+    if not requested_names:
         return [stage for stage in stages if not stage.on_request and suite in (None, "quick" if stage.name in QUICK else "rest")]
-    chosen = [stage for stage in stages if stage.name in wanted or stage.name.split(":")[0] in wanted]
-    names = {stage.name for stage in chosen} | {stage.name.split(":")[0] for stage in chosen}
-    unknown = [name for name in wanted if name not in names]
+    selection = [stage for stage in stages if stage.name in requested_names or stage.name.split(":")[0] in requested_names]
+    names = {stage.name for stage in selection} | {stage.name.split(":")[0] for stage in selection}
+    unknown = [name for name in requested_names if name not in names]
     if unknown:
         raise LabError(f"no such stage: {', '.join(unknown)}; there are: {', '.join(stage.name for stage in stages)}")
-    return chosen
+    return selection

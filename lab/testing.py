@@ -57,10 +57,10 @@ def _run(stage: stages.Stage, bin_folder: Path, total_deadline: float, output: O
     problem, real, unfinished = None, False, False
     try:
         with _BUILDING:
-            chosen = binaries.ensure(str(bin_folder / "python")) if stage.binaries else {}
-        real = bool(chosen)
+            binary_paths = binaries.ensure(str(bin_folder / "python")) if stage.binaries else {}
+        real = bool(binary_paths)
         BYTECODE.mkdir(parents=True, exist_ok=True)
-        variables = {**environment.variables(bin_folder), **chosen, **reports.variables(folder, real), engine.BYTECODE_VARIABLE: str(BYTECODE)}
+        variables = {**environment.variables(bin_folder), **binary_paths, **reports.variables(folder, real), engine.BYTECODE_VARIABLE: str(BYTECODE)}
         stage.run(Context(bin_folder, variables, folder, min(started + stage.deadline, total_deadline), output, background=stage.beside))
     except LabError as error:
         problem = str(error)
@@ -73,8 +73,8 @@ def _run(stage: stages.Stage, bin_folder: Path, total_deadline: float, output: O
     if unfinished and not (counts and counts.failed) and not (folder / reports.FAILED).exists():
         return reports.Outcome(stage.name, time.monotonic() - started, None, unfinished=True)
     skipped = reports.skips(folder.glob("*.xml"))
-    wrong = reports.left_out(skipped, real) if stage.forbids_skips else []
-    return reports.judge(stage.name, time.monotonic() - started, counts, problem, skipped, wrong, reports.unsteady(folder))
+    forbidden_skips = reports.left_out(skipped, real) if stage.forbids_skips else []
+    return reports.judge(stage.name, time.monotonic() - started, counts, problem, skipped, forbidden_skips, reports.unsteady(folder))
 
 
 def _run_buffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
@@ -113,68 +113,74 @@ class Queue:
         with self._taking:
             while self._waiting:
                 stage = self._waiting.pop(0)
-                left = self._deadline - time.monotonic()
-                if not stage.min_seconds_left or stage.min_seconds_left <= left:
+                seconds_left = self._deadline - time.monotonic()
+                if not stage.min_seconds_left or stage.min_seconds_left <= seconds_left:
                     return stage
-                self.omitted[stage.name] = f"{left / 60:.0f} min were left, and it needs {stage.min_seconds_left / 60:.0f}; run: python3 -m lab test {stage.name}"
+                self.omitted[stage.name] = (
+                    f"{seconds_left / 60:.0f} min were left, and it needs {stage.min_seconds_left / 60:.0f}; run: python3 -m lab test {stage.name}"
+                )
             return None
 
 
 def _in_lanes(
-    chosen: Sequence[stages.Stage], run_one: Callable[[stages.Stage], reports.Outcome], keep_going: bool, deadline: float
+    selection: Sequence[stages.Stage], run_one: Callable[[stages.Stage], reports.Outcome], keep_going: bool, deadline: float
 ) -> tuple[list[reports.Outcome], Mapping[str, str]]:
     """Run two stages at a time: a stage that measures, and another at low priority.
     Return the outcomes in the order in which the stages ended, and the stages left out with the reasons.
     Don't add a third: on a slow machine an idle cluster takes half a processor, and three clusters leave no time for the playbooks.
     After a failure no further stage starts, unless `keep_going` is set.
     """
-    measuring = Queue([stage for stage in chosen if not stage.beside], deadline)
-    others = Queue(sorted((stage for stage in chosen if stage.beside), key=lambda stage: (not stage.first, bool(stage.min_seconds_left), not stage.long)), deadline)
+    measuring = Queue([stage for stage in selection if not stage.beside], deadline)
+    others = Queue(
+        sorted((stage for stage in selection if stage.beside), key=lambda stage: (not stage.first, bool(stage.min_seconds_left), not stage.long)), deadline
+    )
     outcomes: list[reports.Outcome] = []
-    announce(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in chosen)}")
+    announce(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in selection)}")
 
-    def over() -> bool:
+    def must_stop() -> bool:
         return watched.stopped.is_set() or not keep_going and any(outcome.problem for outcome in outcomes)
 
     def lane(*queues: Queue) -> None:
-        while not over() and (stage := next(filter(None, (queue.take() for queue in queues)), None)):
+        while not must_stop() and (stage := next(filter(None, (queue.take() for queue in queues)), None)):
             outcomes.append(run_one(stage))
 
     with ThreadPoolExecutor(2) as pool:
         lanes = [pool.submit(lane, measuring, others), pool.submit(lane, others)]
         try:
-            for one in lanes:
-                one.result()
+            for future in lanes:
+                future.result()
         except BaseException:
             watched.stopped.set()
             raise
     return outcomes, {**measuring.omitted, **others.omitted}
 
 
-def run(wanted: Sequence[str], keep_going: bool, minutes: Optional[int] = None, suite: Optional[str] = None) -> int:
+def run(stage_names: Sequence[str], keep_going: bool, minutes: Optional[int] = None, suite: Optional[str] = None) -> int:
     """Run the tests. `minutes`: the time limit for all stages together and for each of them, for longer runs than usual."""
     _handle_signals()
     shared_seconds = float(os.environ.get(DEADLINE_VARIABLE) or "inf") - time.time()
     deadline = time.monotonic() + min(60 * (minutes or MINUTES), shared_seconds)
-    chosen = stages.select(stages.every_stage(), wanted, suite)
+    selection = stages.select(stages.every_stage(), stage_names, suite)
     if minutes:
-        chosen = [replace(stage, deadline=60 * minutes) for stage in chosen]
-    unable = {stage.name: stage.unable for stage in chosen if stage.unable}
-    chosen = [stage for stage in chosen if not stage.unable]
-    if wanted or minutes:
-        chosen = [replace(stage, min_seconds_left=0, skippable=False) for stage in chosen]
+        selection = [replace(stage, deadline=60 * minutes) for stage in selection]
+    unable = {stage.name: stage.unable for stage in selection if stage.unable}
+    selection = [stage for stage in selection if not stage.unable]
+    if stage_names or minutes:
+        selection = [replace(stage, min_seconds_left=0, skippable=False) for stage in selection]
     started = time.monotonic()
-    bin_folder = environment.ensure("test", {part for stage in chosen for part in stage.needs})
+    bin_folder = environment.ensure("test", {part for stage in selection for part in stage.needs})
     outcomes = [reports.Outcome("setup", time.monotonic() - started, None)]
     omitted: Mapping[str, str] = {}
-    if len(chosen) > 1:
+    if len(selection) > 1:
         with priority.niceness_counts():
-            ended, omitted = _in_lanes(chosen, lambda stage: _run_buffered(stage, bin_folder, deadline), keep_going, deadline)
-        outcomes += ended
+            stage_outcomes, omitted = _in_lanes(selection, lambda stage: _run_buffered(stage, bin_folder, deadline), keep_going, deadline)
+        outcomes += stage_outcomes
     else:
-        outcomes += [_run_unbuffered(stage, bin_folder, deadline) for stage in chosen]
-    done = {outcome.stage for outcome in outcomes}
-    announce("\n" + reports.table(outcomes, {**unable, **{stage.name: omitted.get(stage.name, "") for stage in chosen if stage.name not in done}}))
+        outcomes += [_run_unbuffered(stage, bin_folder, deadline) for stage in selection]
+    finished_stages = {outcome.stage for outcome in outcomes}
+    announce(
+        "\n" + reports.table(outcomes, {**unable, **{stage.name: omitted.get(stage.name, "") for stage in selection if stage.name not in finished_stages}})
+    )
     announce(reports.closing_line(outcomes, len(omitted) + len(unable)))
     sys.stdout.flush()
     return 1 if any(outcome.problem for outcome in outcomes) else 0

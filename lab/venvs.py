@@ -52,14 +52,14 @@ def pip(venv: Path) -> list[str]:
     return [str(venv / "bin" / "python"), "-m", "pip", "--disable-pip-version-check"]
 
 
-def _install(venv: Path, *wanted: str) -> None:
+def _install(venv: Path, *arguments: str) -> None:
     """Install packages with uv, or with pip if uv fails: uv ignores pip's configuration, which may name this machine's package index."""
     run([*pip(venv), "--quiet", "install", "--only-binary=:all:", UV], timeout=PIP_TIMEOUT, check=False)
     uv = venv / "bin" / "uv"
     variables = {**os.environ, "UV_CACHE_DIR": str(CACHE / "uv")}
-    fast = [str(uv), "--no-config", "pip", "install", "--quiet", "--python", str(venv / "bin" / "python"), *wanted]
-    if not uv.exists() or run(fast, env=variables, timeout=PIP_TIMEOUT, check=False).returncode != 0:
-        run([*pip(venv), "--quiet", "install", *wanted], timeout=PIP_TIMEOUT)
+    uv_command = [str(uv), "--no-config", "pip", "install", "--quiet", "--python", str(venv / "bin" / "python"), *arguments]
+    if not uv.exists() or run(uv_command, env=variables, timeout=PIP_TIMEOUT, check=False).returncode != 0:
+        run([*pip(venv), "--quiet", "install", *arguments], timeout=PIP_TIMEOUT)
 
 
 def ensure(venv: Path, python: str, requirements: Path, *more: str) -> None:

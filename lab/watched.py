@@ -37,11 +37,11 @@ def _processes() -> dict[int, tuple[int, str]]:
     for entry in PROC.iterdir():
         if entry.name.isdigit():
             try:
-                read = parse_stat((entry / "stat").read_text())
+                stat = parse_stat((entry / "stat").read_text())
             except (FileNotFoundError, ProcessLookupError):
                 continue
-            if read is not None:
-                processes[int(entry.name)] = read
+            if stat is not None:
+                processes[int(entry.name)] = stat
     return processes
 
 
@@ -73,8 +73,8 @@ def end(process: subprocess.Popen[bytes]) -> None:
 
     def alive() -> Optional[str]:
         process.poll()
-        left = _survivors(family)
-        return f"processes {', '.join(map(str, left))} have not ended" if left else None
+        survivors = _survivors(family)
+        return f"processes {', '.join(map(str, survivors))} have not ended" if survivors else None
 
     _signal(family, signal.SIGTERM)
     try:
@@ -86,8 +86,8 @@ def end(process: subprocess.Popen[bytes]) -> None:
 
 def call(argv: Sequence[str], *, cwd: Path, env: Mapping[str, str], deadline: float, output: Optional[IO[str]] = None) -> int:
     """Run a command and return its exit code. `deadline`: a time.monotonic() value. `output`: the file for its output; None prints it to the user."""
-    words = subprocess.STDOUT if output else None
-    process = subprocess.Popen(list(argv), cwd=cwd, env=dict(env), stdin=subprocess.DEVNULL, stdout=output, stderr=words, start_new_session=True)
+    stderr = subprocess.STDOUT if output else None
+    process = subprocess.Popen(list(argv), cwd=cwd, env=dict(env), stdin=subprocess.DEVNULL, stdout=output, stderr=stderr, start_new_session=True)
     try:
         while time.monotonic() < deadline and not stopped.is_set():
             with contextlib.suppress(subprocess.TimeoutExpired):

@@ -29,13 +29,13 @@ CHANGED: dict[str, object] = {
 }
 
 
-def leaks(where: str, text: str) -> list[str]:
+def leaks(location: str, text: str) -> list[str]:
     """Return a message for each line that contains a secret."""
     messages = []
     for line in text.splitlines():
         if PREFIX in line:
             start = max(0, line.index(PREFIX) - _LONGEST // 2)
-            messages.append("%s: ...%s..." % (where, line[start : start + _LONGEST]))
+            messages.append("%s: ...%s..." % (location, line[start : start + _LONGEST]))
     return messages
 
 

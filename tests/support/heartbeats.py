@@ -54,16 +54,16 @@ class Node:
         self._period = period
         self._at = first
 
-    async def run(self, calls: Sequence[grpc.aio.UnaryUnaryMultiCallable], delay: float, seen: Counter[str]) -> None:
+    async def run(self, calls: Sequence[grpc.aio.UnaryUnaryMultiCallable], delay: float, outcomes: Counter[str]) -> None:
         await asyncio.sleep(delay)
         clock = asyncio.get_running_loop()
         while True:
             began = clock.time()
             try:
                 answer = await calls[self._at % len(calls)](self._message, timeout=self._period)
-                seen[outcome(answer)] += 1
+                outcomes[outcome(answer)] += 1
             except grpc.aio.AioRpcError as error:
-                seen[error.code().name] += 1
+                outcomes[error.code().name] += 1
                 self._at += 1
             await asyncio.sleep(max(0.0, self._period - (clock.time() - began)))
 

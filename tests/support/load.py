@@ -45,14 +45,14 @@ class Written:
         self.sent: set[int] = set()
         self.acknowledged: set[int] = set()
 
-    def problem(self, found: Sequence[int]) -> str | None:
+    def problem(self, row_ids: Sequence[int]) -> str | None:
         """Return the first problem with the row IDs read from the table, or None."""
-        if lost := self.acknowledged - set(found):
+        if lost := self.acknowledged - set(row_ids):
             return "lacks %d acknowledged rows: %s" % (len(lost), sorted(lost)[:10])
-        if foreign := set(found) - self.sent:
+        if foreign := set(row_ids) - self.sent:
             return "has %d rows that were never written: %s" % (len(foreign), sorted(foreign)[:10])
-        if twice := [row for row, times in Counter(found).items() if times > 1]:
-            return "has rows twice: %s" % sorted(twice)[:10]
+        if duplicates := [row for row, times in Counter(row_ids).items() if times > 1]:
+            return "has rows twice: %s" % sorted(duplicates)[:10]
         return None
 
 
@@ -97,11 +97,11 @@ class Writer:
             due = max(due + self._period, time.monotonic())
             self._write(table, written, next(self._numbers), next(nodes))
 
-    def _write(self, table: str, written: Written, number: int, through: str) -> None:
+    def _write(self, table: str, written: Written, number: int, entry_node: str) -> None:
         written.sent.add(number)
         statement = "INSERT INTO %s(t,name,value) VALUES (%d,'row',%d)" % (table, _FIRST_TIME + number, number)
         with contextlib.suppress(Refused):
-            if sql(self._cluster.sql(through), statement) == {"affected_rows": 1}:
+            if sql(self._cluster.sql(entry_node), statement) == {"affected_rows": 1}:
                 written.acknowledged.add(number)
 
     def refused(self) -> str | None:
@@ -255,8 +255,8 @@ def split(attempts: Sequence[Attempt]) -> dict[str, Away]:
     }
 
 
-def _overlap(one: Outage, other: Outage) -> bool:
-    return one.began <= other.ended + TOGETHER and other.began <= one.ended + TOGETHER
+def _overlap(outage: Outage, other: Outage) -> bool:
+    return outage.began <= other.ended + TOGETHER and other.began <= outage.ended + TOGETHER
 
 
 def moves(attempts: Sequence[Attempt], leaders: Sequence[tuple[float, str | None]]) -> list[Move]:

@@ -149,15 +149,15 @@ class Machines:
     @contextlib.contextmanager
     def stopped(self, unit: str, *hosts: str) -> Iterator[None]:
         # Without keepers, a leader that hangs at random (HORAE_HANGS) would never recover.
-        calm = "mv %(file)s %(file)s.kept && printf 0 > %(file)s && " % {"file": CHANCE} if unit == KEEPER else ""
-        chance = " && mv %(file)s.kept %(file)s" % {"file": CHANCE} if unit == KEEPER else ""
+        disable_hangs = "mv %(file)s %(file)s.kept && printf 0 > %(file)s && " % {"file": CHANCE} if unit == KEEPER else ""
+        restore_hangs = " && mv %(file)s.kept %(file)s" % {"file": CHANCE} if unit == KEEPER else ""
         for host in hosts:
-            self.on(host).check_output("%ssystemctl stop %s" % (calm, unit))
+            self.on(host).check_output("%ssystemctl stop %s" % (disable_hangs, unit))
         try:
             yield
         finally:
             for host in hosts:
-                self.on(host).check_output("systemctl start %s%s" % (unit, chance))
+                self.on(host).check_output("systemctl start %s%s" % (unit, restore_hangs))
 
     def runs(self, host: str, unit: str) -> bool:
         return bool(self.on(host).run("systemctl is-active --quiet %s" % unit).rc == 0)

@@ -18,18 +18,18 @@ class Cost:
     moved: int
 
 
-def _children() -> float:
+def _children_cpu() -> float:
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
 
 
-def _through(bridge: str) -> int:
+def _bridge_bytes(bridge: str) -> int:
     counters = Path("/sys/class/net") / bridge / "statistics"
     return sum(int((counters / name).read_text()) for name in ("rx_bytes", "tx_bytes"))
 
 
 def measured(work: Callable[[], object], bridge: str) -> Cost:
     """Measure `work`, which must wait for its processes. Traffic between two hosts isn't counted by the bridge."""
-    cpu, moved, started = _children(), _through(bridge), time.monotonic()
+    cpu, moved, started = _children_cpu(), _bridge_bytes(bridge), time.monotonic()
     work()
-    return Cost(time.monotonic() - started, _children() - cpu, _through(bridge) - moved)
+    return Cost(time.monotonic() - started, _children_cpu() - cpu, _bridge_bytes(bridge) - moved)

@@ -48,8 +48,8 @@ class Objects:
         """Accept this number of requests without checking them. moto counts them."""
         self._control("reset-auth", b"%d" % unchecked)
 
-    def _control(self, what: str, body: bytes) -> None:
-        request = urllib.request.Request("%s/moto-api/%s" % (self.url, what), body, {"Content-Type": "text/plain"})
+    def _control(self, action: str, body: bytes) -> None:
+        request = urllib.request.Request("%s/moto-api/%s" % (self.url, action), body, {"Content-Type": "text/plain"})
         OPENER.open(request, timeout=10).close()
 
     def user(self, name: str, *actions: str) -> Keys:
@@ -71,7 +71,7 @@ class Objects:
     def text(self, bucket: str, key: str) -> str:
         return str(self.admin.get_object(Bucket=bucket, Key=key)["Body"].read().decode())
 
-    def table(self, keys: Keys, bucket: str, **over: object) -> dict[str, Any]:
+    def table(self, keys: Keys, bucket: str, **overrides: object) -> dict[str, Any]:
         """Return the settings for [analytic.storage.object_store]."""
         return {
             "type": "S3",
@@ -81,7 +81,7 @@ class Objects:
             "prefix": PREFIX,
             "key_id": keys.key_id,
             "key_secret": keys.key_secret,
-            **over,
+            **overrides,
         }
 
 

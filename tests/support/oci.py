@@ -109,15 +109,15 @@ class Layout:
 
 def docker_archive(folder: Path, *tags: str, lie: bool = False) -> tuple[Path, list[str]]:
     """Write an archive like `docker save`, without layers. Return its path and the image IDs. With `lie`, a config's name isn't its digest."""
-    target, listed, ids = folder / "docker.tar", [], []
+    target, manifest, ids = folder / "docker.tar", [], []
     with tarfile.open(target, "w") as archive:
         for tag in tags:
             content = json.dumps({"os": "linux", "tag": tag}).encode()
             ids.append(digest_of(content))
             name = ("0" * 64 if lie else ids[-1].removeprefix("sha256:")) + ".json"
-            listed.append({"Config": name, "RepoTags": ["localhost/tiny:" + tag], "Layers": []})
+            manifest.append({"Config": name, "RepoTags": ["localhost/tiny:" + tag], "Layers": []})
             _add(archive, name, content)
-        _add(archive, "manifest.json", json.dumps(listed).encode())
+        _add(archive, "manifest.json", json.dumps(manifest).encode())
     return target, ids
 
 

@@ -55,7 +55,7 @@ class Operator:
         if run.rc == 0 and "--check" not in arguments:
             self._kept.update(changes if name not in LOOKING else {})
             command = _command(name, arguments, extra)
-            self._outputs[command] = min(self._outputs.get(command, run.output), run.output, key=_tasks)
+            self._outputs[command] = min(self._outputs.get(command, run.output), run.output, key=_task_count)
         return run
 
     def shortest_output(self, name: str, *arguments: str, extra: Variables | None = None) -> str | None:
@@ -83,7 +83,7 @@ class Operator:
         return run
 
 
-def _tasks(output: str) -> int:
+def _task_count(output: str) -> int:
     return output.count("\nTASK [")
 
 
@@ -94,12 +94,12 @@ def _command(name: str, arguments: tuple[str, ...], extra: Variables | None) -> 
 
 def once(*words: str, do: Callable[[], object]) -> Callable[[str], bool]:
     """Return a function for `watch` that calls `do` once, while the run continues, after lines with these words have appeared in this order."""
-    left = list(words)
+    pending = list(words)
 
     def watch(line: str) -> bool:
-        if left and left[0] in line:
-            del left[0]
-            if not left:
+        if pending and pending[0] in line:
+            del pending[0]
+            if not pending:
                 do()
         return False
 

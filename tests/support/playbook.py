@@ -108,9 +108,9 @@ class _Watchdog:
     def kill(self) -> None:
         # Ansible's workers and their ssh have sessions of their own and would continue. Stop all of them first, so that none can start another process.
         family: set[int] = set()
-        while fresh := _family(self._process.pid) - family:
-            _signal(fresh, signal.SIGSTOP)
-            family |= fresh
+        while new_pids := _family(self._process.pid) - family:
+            _signal(new_pids, signal.SIGSTOP)
+            family |= new_pids
         _signal(family, signal.SIGKILL)
 
     def _expire(self) -> None:
@@ -120,11 +120,11 @@ class _Watchdog:
 
 def _family(root: int) -> set[int]:
     """Return `root` and all its descendants."""
-    listed = subprocess.run(["ps", "-e", "-o", "pid=,ppid="], check=True, capture_output=True, text=True).stdout
-    parents = {int(pid): int(parent) for pid, parent in map(str.split, listed.splitlines())}
+    output = subprocess.run(["ps", "-e", "-o", "pid=,ppid="], check=True, capture_output=True, text=True).stdout
+    parents = {int(pid): int(parent) for pid, parent in map(str.split, output.splitlines())}
     family = {root} & set(parents)
-    while below := {pid for pid, parent in parents.items() if parent in family} - family:
-        family |= below
+    while children := {pid for pid, parent in parents.items() if parent in family} - family:
+        family |= children
     return family
 
 

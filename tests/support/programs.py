@@ -87,9 +87,9 @@ def _copy(path: pathlib.Path, step: int) -> bytes:
     return content
 
 
-def _later(now: str, step: int) -> str:
+def _later(version: str, step: int) -> str:
     """Increase the second part of the version number, or the first if the second would get longer."""
-    parts = [int(part) for part in now.split(".")]
+    parts = [int(part) for part in version.split(".")]
     place = 1 if len(str(parts[1] + step)) == len(str(parts[1])) else 0
     parts[place] += step
     return ".".join(map(str, parts))

@@ -61,9 +61,9 @@ class Rows:
             written = self._acknowledged.setdefault(table, set())
             for _ in range(rows):
                 number = len(written) + 1
-                through = list(self._cluster.nodes)[number % len(self._cluster.nodes)]
+                entry_node = list(self._cluster.nodes)[number % len(self._cluster.nodes)]
                 statement = "INSERT INTO %s(t,name,value) VALUES (%d,'row',%d)" % (table, 1651737067000 + number, number)
-                assert sql(self._cluster.sql(through), statement) == {"affected_rows": 1}
+                assert sql(self._cluster.sql(entry_node), statement) == {"affected_rows": 1}
                 written.add(number)
 
     def lost(self, host: str) -> None:

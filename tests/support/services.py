@@ -88,9 +88,9 @@ def restarts(on: Callable[[str], Any], hosts: Iterable[str], unit: str, since: f
     return sorted(unit_restarts, key=lambda restart: restart.stopping)
 
 
-def assert_in_turn(done: Iterable[Restart]) -> None:
+def assert_in_turn(unit_restarts: Iterable[Restart]) -> None:
     """Check with systemd's events that each host had started again before the next one stopped."""
-    for before, after in itertools.pairwise(sorted(done, key=lambda restart: restart.stopping)):
+    for before, after in itertools.pairwise(sorted(unit_restarts, key=lambda restart: restart.stopping)):
         late = before.started - after.stopping
         assert late <= 0, "%s was stopped %.1f s before %s had started again" % (after.host, late, before.host)
 

@@ -150,7 +150,7 @@ def outages(attempts: Sequence[Attempt]) -> list[Outage]:
     ended_outages: list[Outage] = []
     began: float | None = None
     last = 0.0
-    for attempt in sorted(attempts, key=lambda one: one.at):
+    for attempt in sorted(attempts, key=lambda item: item.at):
         last = attempt.at
         if attempt.error and began is None:
             began = attempt.at

@@ -48,7 +48,7 @@ def _kept(name, make):  # type: ignore[no-untyped-def]
     return code
 
 
-def _keep_code() -> None:
+def _cache_collections() -> None:
     """Cache compiled code of collections, as Python does for other modules. Ansible compiles it again in each of its processes."""
     from ansible.utils.collection_loader import _collection_finder
 
@@ -67,7 +67,7 @@ def _keep_code() -> None:
     loader.get_code = get_code
 
 
-def _keep_templates() -> None:
+def _cache_templates() -> None:
     """Cache compiled templates too, which each worker compiles for its task.
     The result depends only on the text and these options, because Ansible uses no optimizer.
     """
@@ -80,13 +80,13 @@ def _keep_templates() -> None:
     def compile_(self, source, *args, **kwargs):  # type: ignore[no-untyped-def]
         if not isinstance(source, str) or args or kwargs or self.optimized:
             return compiled(self, source, *args, **kwargs)
-        depends = (type(self).__name__, __version__, sys.implementation.cache_tag, [getattr(self, mark) for mark in marks], str(source))
-        return _kept("template-" + hashlib.sha1(repr(depends).encode("utf-8", "surrogatepass")).hexdigest(), lambda: compiled(self, source))
+        cache_key = (type(self).__name__, __version__, sys.implementation.cache_tag, [getattr(self, mark) for mark in marks], str(source))
+        return _kept("template-" + hashlib.sha1(repr(cache_key).encode("utf-8", "surrogatepass")).hexdigest(), lambda: compiled(self, source))
 
     Environment.compile = compile_
 
 
-def _keep_modules() -> None:
+def _cache_modules() -> None:
     """Cache the modules that are sent to hosts as long as the collection doesn't change. Ansible builds them in each run."""
     from ansible import constants
     from ansible.plugins import action
@@ -94,9 +94,9 @@ def _keep_modules() -> None:
 
     original = action.modify_module
 
-    def modify_module(**how):  # type: ignore[no-untyped-def]
+    def modify_module(**options):  # type: ignore[no-untyped-def]
         # plugins/modules, and plugins/module_utils next to it.
-        folder = os.path.dirname(os.path.realpath(how["module_path"]))
+        folder = os.path.dirname(os.path.realpath(options["module_path"]))
         parts = (folder, os.path.join(os.path.dirname(folder), "module_utils"))
         files = [entry for part in parts for root, _folders, _files in os.walk(part) for entry in os.scandir(root) if entry.name.endswith(".py")]
         states = sorted((file.path, file.stat().st_mtime_ns, file.stat().st_size) for file in files)
@@ -105,7 +105,7 @@ def _keep_modules() -> None:
         # The folder in which Ansible caches modules during one run.
         constants.DEFAULT_LOCAL_TMP = os.path.join(_CODE, "modules-" + state)
         try:
-            return original(**how)
+            return original(**options)
         finally:
             constants.DEFAULT_LOCAL_TMP = default_tmp
 
@@ -113,9 +113,9 @@ def _keep_modules() -> None:
 
 
 if not os.environ.get(COLLECTS) and any(os.path.basename(word).startswith("ansible") for word in sys.orig_argv[1:3]):
-    _keep_code()
-    _keep_templates()
-    _keep_modules()
+    _cache_collections()
+    _cache_templates()
+    _cache_modules()
     # Ansible's workers are short-lived forks, and garbage collection makes them copy the parent's memory. Without it a run
     # takes an eighth less processor time.
     gc.disable()

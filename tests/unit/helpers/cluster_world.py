@@ -182,7 +182,7 @@ class FakeMember:
         if path == "/v3/cluster/member/list" and not self.healthy and body.get("linearizable"):
             return 503, {"error": "etcdserver: request timed out", "code": 14}
         if path == "/v3/cluster/member/list":
-            return 200, {"header": header, "members": [m.listed() for m in world.members.values()] + world.foreign_members}
+            return 200, {"header": header, "members": [member.listed() for member in world.members.values()] + world.foreign_members}
         if path == "/v3/maintenance/transfer-leadership":
             return world.move(self.host, next(member.host for member in world.members.values() if str(member.id) == body["targetID"]))
         if world.real_etcd and path.startswith(("/v3/kv/", "/v3/lease/")):

@@ -308,18 +308,18 @@ def options(config: str = "a = 1\n", program: str = "program 1", **more: Any) ->
     return module_options
 
 
-def converge(host: FakeHost, wanted: Dict[str, Any], check_mode: bool = False, with_diff: bool = False) -> Dict[str, Any]:
+def converge(host: FakeHost, module_options: Dict[str, Any], check_mode: bool = False, with_diff: bool = False) -> Dict[str, Any]:
     """Simulate the module and its action plugin: create the root as the lock does, and send the binary only if the host requests it."""
     if not check_mode:
-        pathlib.Path(host.at(wanted["root"])).mkdir(exist_ok=True)
+        pathlib.Path(host.at(module_options["root"])).mkdir(exist_ok=True)
     upload = pathlib.Path(host.at("/tmp/sent"))
-    without_upload = dict(wanted, binary=dict(wanted["binary"], path=None)) if wanted.get("binary") else wanted
+    without_upload = dict(module_options, binary=dict(module_options["binary"], path=None)) if module_options.get("binary") else module_options
     result = service_run.run(host, without_upload, check_mode, with_diff)
     if "needs" in result:
-        program = next(p for p in PROGRAMS if hashlib.sha256(p.encode()).hexdigest() in wanted["binary"]["checksum"])
+        program = next(p for p in PROGRAMS if hashlib.sha256(p.encode()).hexdigest() in module_options["binary"]["checksum"])
         upload.write_text(program)
         try:
-            result = service_run.run(host, wanted, check_mode, with_diff)
+            result = service_run.run(host, module_options, check_mode, with_diff)
         finally:
             upload.unlink()
     return result

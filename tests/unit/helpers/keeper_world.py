@@ -127,7 +127,7 @@ class Timeline:
         return host
 
     def restart_keepers(self, *names: str) -> None:
-        self._hosts = [self._new(b.member) if b.member in names else b for b in self._hosts]
+        self._hosts = [self._new(host.member) if host.member in names else host for host in self._hosts]
 
     def at(self, seconds: float, do: Callable[[], None]) -> None:
         self._later.append((self.begin + seconds, do))

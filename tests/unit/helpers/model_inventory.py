@@ -71,16 +71,16 @@ def with_defaults(start: Changes, changes: Changes, roles: Sequence[str]) -> dic
     }
 
 
-def check(found: Sequence[Finding], hosts_by_rule: Mapping[str, Iterable[str]], words: Sequence[str]) -> None:
+def check(findings: Sequence[Finding], hosts_by_rule: Mapping[str, Iterable[str]], words: Sequence[str]) -> None:
     """Assert that the findings have exactly these rules and hosts, and that one message of the first rule contains all the words."""
     reported_hosts: dict[str, set[str]] = {}
-    for finding in found:
+    for finding in findings:
         reported_hosts.setdefault(finding.rule, set()).update(finding.hosts)
-    sentences = "\n".join(finding.sentence() for finding in found)
+    sentences = "\n".join(finding.sentence() for finding in findings)
     assert reported_hosts == {rule: set(hosts) for rule, hosts in hosts_by_rule.items()}, sentences
     if words:
         first_rule = next(iter(hosts_by_rule))
-        candidates = [finding.sentence() for finding in found if finding.rule == first_rule]
+        candidates = [finding.sentence() for finding in findings if finding.rule == first_rule]
         assert any(all(_has(sentence, word) for word in words) for sentence in candidates), (words, candidates)
 
 

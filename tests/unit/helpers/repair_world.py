@@ -82,9 +82,9 @@ class RepairWorld(World):
         self.term += 1
         self.scheduler = self.entry["TopologyType"]
 
-    def move(self, asked: str, name: str) -> Reply:
+    def move(self, receiver: str, name: str) -> Reply:
         term = self.term
-        reply = super().move(asked, name)
+        reply = super().move(receiver, name)
         if self.term != term:
             self.scheduler = self.entry["TopologyType"]
             if self.topology_type == "dynamic":
