@@ -43,8 +43,8 @@ def failed(request: pytest.FixtureRequest) -> Callable[[], bool]:
 @pytest.fixture(scope="session")
 def inventory(request: pytest.FixtureRequest) -> Path:
     """The folder with hosts and variables that Molecule also passes to the playbooks."""
-    given = request.config.getoption("ansible_inventory") or Path(os.environ["MOLECULE_INVENTORY_FILE"]).parent
-    return Path(given)
+    folder = request.config.getoption("ansible_inventory") or Path(os.environ["MOLECULE_INVENTORY_FILE"]).parent
+    return Path(folder)
 
 
 @pytest.fixture(scope="session")
@@ -55,11 +55,11 @@ def on(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Callable[[s
 
     @functools.cache
     def host(name: str) -> Any:
-        known = values[name]
+        host_vars = values[name]
         return testinfra.get_host(
-            "ssh://%(ansible_user)s@%(ansible_host)s" % known,
-            ssh_identity_file=known["ansible_ssh_private_key_file"],
-            ssh_extra_args=known["ansible_ssh_common_args"],
+            "ssh://%(ansible_user)s@%(ansible_host)s" % host_vars,
+            ssh_identity_file=host_vars["ansible_ssh_private_key_file"],
+            ssh_extra_args=host_vars["ansible_ssh_common_args"],
             controlpath=str(sockets / name),
         )
 

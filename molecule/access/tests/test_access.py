@@ -1,4 +1,4 @@
-"""Only those who belong get in, also while the cluster changes."""
+"""Only permitted hosts and users have access, also during changes."""
 
 from __future__ import annotations
 
@@ -53,13 +53,13 @@ def mentions(rules: str, address: str) -> bool:
 
 
 def test_a_refused_deployment_changes_no_firewall(operator: Operator, network: Network, secured: dict[str, Any]) -> None:
-    """Breaks when an operator's firewall is opened against their wish, or when rules are written before the refusal."""
+    """The run is refused before any rule is written, and the operator's firewall stays closed."""
     operator.refused("site", expect=("[connection.blocked]", "db1", "ufw allow"), horaedb_cluster_open_ports=False, **secured)
     assert [host for host in HOSTS if "horaedb" in network.rules(host)] == []
 
 
 def test_fresh_hosts_with_ufw_and_firewalld_are_deployed(operator: Operator, network: Network, secured: dict[str, Any]) -> None:
-    """Breaks when a port is open to the wrong source, or when the output shows a secret or no rules."""
+    """Each port is open only to its sources, and the output shows the rules but no secret."""
     planned = operator.done("site", "--check", "--diff", **secured).output
     assert all(text in planned for text in ("reject with tcp reset", "ufw allow from " + network.client, '<source address="%s"/>' % network.client))
     assert [host for host in HOSTS if "horaedb" in network.rules(host)] == []
@@ -70,7 +70,7 @@ def test_fresh_hosts_with_ufw_and_firewalld_are_deployed(operator: Operator, net
 
 @pytest.mark.parametrize("node", NODES)
 def test_clients_need_a_password(cluster: Cluster, secured: dict[str, Any], node: str) -> None:
-    """Breaks when a data node has no users, or when HTTPS exposes the pages without a password."""
+    """Each data node requires a login, and HTTPS doesn't expose the debug pages."""
     trusted, https = secured["horaedb_tls_certificate"], "https://%s:5443" % cluster.nodes[node]
     for url in ("http://%s/sql" % cluster.sql(node), https + "/sql"):
         assert [status_of(url, login, trusted) for login in (None, ("app", "wrong"), OLD)] == [401, 401, 200]
@@ -78,7 +78,7 @@ def test_clients_need_a_password(cluster: Cluster, secured: dict[str, Any], node
 
 
 def test_a_certificate_is_renewed_and_a_deleted_table_returns(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
-    """Breaks when a renewal restarts HoraeDB, or when missing rules go unnoticed."""
+    """A renewal doesn't restart HoraeDB, and status.yml reports missing rules."""
     before = [services.process(machines.on(node), "horaedb") for node in NODES]
     machines.on("meta3").check_output("nft delete table inet horaedb_cluster")
     status = operator.done("status").output
@@ -91,7 +91,7 @@ def test_a_certificate_is_renewed_and_a_deleted_table_returns(operator: Operator
 
 
 def test_a_password_changes_with_an_upgrade(operator: Operator, cluster: Cluster, load: Load, machines: Machines, secured: dict[str, Any], tmp_path: Path) -> None:
-    """Breaks when a data node keeps its old users, when other users lose rows, or when a password can be read."""
+    """The old password stops working, other users lose no rows, and no password leaks."""
     later = programs.variables(programs.later(tmp_path, 1))["horaedb_binary"]
     with load.phase("`upgrade.yml` with a new password"):
         output = operator.done("upgrade", "--diff", horaedb_binary=later, horaedb_users=dict([LOGIN, NEW])).output
@@ -104,7 +104,7 @@ def test_a_password_changes_with_an_upgrade(operator: Operator, cluster: Cluster
 
 
 def test_the_rules_return_after_a_reboot(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
-    """Breaks when the rules aren't loaded at boot, or when nftables.service deletes them."""
+    """The rules are loaded at boot and survive a reload of nftables.service."""
     operator.done("stop")
     machines.on("meta1").check_output("systemctl enable nftables")
     for host in HOSTS:
@@ -119,7 +119,7 @@ def test_the_rules_return_after_a_reboot(operator: Operator, cluster: Cluster, m
 
 
 def test_the_metadata_is_restored(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a backup or a restore needs a login or a port that it doesn't have."""
+    """Backup and restore work with logins and firewalls."""
     operator.done("backup")
     for member in MEMBERS:
         machines.on(member).check_output("systemctl kill --signal=KILL horaemeta; systemctl stop horaemeta && rm -rf /var/lib/horaemeta/*")
@@ -129,7 +129,7 @@ def test_the_metadata_is_restored(operator: Operator, cluster: Cluster, load: Lo
 
 
 def test_hosts_with_new_addresses_are_admitted(operator: Operator, cluster: Cluster, load: Load, machines: Machines, network: Network) -> None:
-    """Breaks when a new member or a moved data node is blocked, when a former address stays admitted, or when destroy.yml leaves a rule behind."""
+    """A new member and a moved data node are admitted, the former address is blocked, and destroy.yml removes all rules."""
     # meta1 is the first host of each play, so preflight has to read the cluster from another host.
     changes: dict[str, dict[str, object]] = {"meta1": {"ansible_host": network.addresses["spare"]}}
     machines.on("meta1").check_output("systemctl disable --now horaemeta horaedb-shard-keeper")

@@ -37,7 +37,7 @@ def made(inventory: Path, folder: Path) -> Run:
         image = oci.Layout(layout)
         image.image([oci.layer(oci.member(PATH, program.read_bytes()))])
         image.archive(folder / "horaedb.tar")
-    surroundings = {
+    run_env = {
         "XDG_CACHE_HOME": str(folder / "cache"),
         "PIP_NO_INDEX": "1",
         "PIP_FIND_LINKS": str(environment.wheels_path(recipe.default_distro())),
@@ -47,15 +47,14 @@ def made(inventory: Path, folder: Path) -> Run:
         "horaedb_cluster_bundle_python": environment.PYTHONS[recipe.default_distro()],
         "horaedb_binary": "oci-archive:%s" % (folder / "horaedb.tar"),
     }
-    return playbook.run("playbooks/bundle.yml", inventory, variables=variables, environment=surroundings)
+    return playbook.run("playbooks/bundle.yml", inventory, variables=variables, environment=run_env)
 
 
 def test_a_bundle_is_made_once(inventory: Path, folder: Path) -> None:
-    """Breaks when the bundle is incomplete, or when a second run writes the archive again."""
     run = made(inventory, folder)
     assert (run.rc, run.changed) == (0, 1), run.output
-    again = made(inventory, folder)
-    assert (again.rc, again.changed) == (0, 0), again.output
+    second_run = made(inventory, folder)
+    assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
 
 
 @pytest.fixture(scope="module")
@@ -63,9 +62,9 @@ def alone(inventory: Path, folder: Path, on: Callable[[str], Any]) -> Any:
     """The host without a default route. It has the bundle and an inventory of itself."""
     host = on("alone")
     address = hostvars(inventory)["alone"]["ansible_host"]
-    here = {"ansible_connection": "local", "ansible_host": address, "ansible_python_interpreter": "/usr/bin/python3"}
+    local_vars = {"ansible_connection": "local", "ansible_host": address, "ansible_python_interpreter": "/usr/bin/python3"}
     groups = {group: {"hosts": {"alone": {}}} for group in ("horaemeta", "horaedb")}
-    (folder / "hosts.json").write_text(json.dumps({"all": {"vars": {**here, **NO_PRIVATE_USERS}, "children": groups}}))
+    (folder / "hosts.json").write_text(json.dumps({"all": {"vars": {**local_vars, **NO_PRIVATE_USERS}, "children": groups}}))
     for name in ("horaedb-bundle.tar", "hosts.json"):
         copied(inventory, folder / name)
     host.check_output("ip route del default")
@@ -73,21 +72,21 @@ def alone(inventory: Path, folder: Path, on: Callable[[str], Any]) -> Any:
 
 
 def copied(inventory: Path, path: Path) -> None:
-    known = hostvars(inventory)["alone"]
-    options = known["ansible_ssh_common_args"].split()
-    target = "%s@%s:/root/" % (known["ansible_user"], known["ansible_host"])
-    subprocess.run(["scp", "-q", *options, "-i", known["ansible_ssh_private_key_file"], str(path), target], check=True, timeout=60)
+    host_vars = hostvars(inventory)["alone"]
+    options = host_vars["ansible_ssh_common_args"].split()
+    target = "%s@%s:/root/" % (host_vars["ansible_user"], host_vars["ansible_host"])
+    subprocess.run(["scp", "-q", *options, "-i", host_vars["ansible_ssh_private_key_file"], str(path), target], check=True, timeout=60)
 
 
 def test_the_network_is_cut(alone: Any) -> None:
     """Confirms that the host has no network. Otherwise the tests below would prove nothing."""
-    tried = alone.run("python3 -c 'import socket; socket.create_connection((\"%s\", 80), 3)'", ELSEWHERE)
-    assert tried.rc != 0 and "Network is unreachable" in tried.stderr, tried
+    result = alone.run("python3 -c 'import socket; socket.create_connection((\"%s\", 80), 3)'", ELSEWHERE)
+    assert result.rc != 0 and "Network is unreachable" in result.stderr, result
     assert alone.run("getent hosts example.com").rc != 0
 
 
 def test_three_commands_make_a_cluster(alone: Any, cluster: Cluster) -> None:
-    """Breaks when the installation downloads anything: a wheel, a role, a binary or a package."""
+    """The installation downloads nothing: no wheel, role, binary or package."""
     alone.check_output("tar -xf horaedb-bundle.tar")
     alone.check_output("horaedb-bundle/install.sh")
     first = deployed(alone)
@@ -99,8 +98,8 @@ def test_three_commands_make_a_cluster(alone: Any, cluster: Cluster) -> None:
 
 
 def test_a_second_run_changes_nothing(alone: Any) -> None:
-    again = deployed(alone)
-    assert again.rc == 0 and "changed=0" in again.stdout, again.stdout
+    second_run = deployed(alone)
+    assert second_run.rc == 0 and "changed=0" in second_run.stdout, second_run.stdout
 
 
 def deployed(alone: Any) -> Any:

@@ -47,9 +47,9 @@ def locked_shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registry]:
         yield running
 
 
-def pushed(to: Registry, folder: Path, tag: str, binaries: Mapping[str, Path]) -> Images:
+def pushed(destination: Registry, folder: Path, tag: str, binaries: Mapping[str, Path]) -> Images:
     layouts = {name: registry.image(folder / name, name, path) for name, path in binaries.items()}
-    return Images(layouts, {name: to.push(layout, name, tag) for name, layout in layouts.items()}, binaries)
+    return Images(layouts, {name: destination.push(layout, name, tag) for name, layout in layouts.items()}, binaries)
 
 
 @pytest.fixture(scope="session")

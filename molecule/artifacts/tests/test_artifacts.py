@@ -33,7 +33,7 @@ def by_tag(reference: str) -> str:
 
 @pytest.mark.usefixtures("untouched")
 def test_check_mode_resolves_a_tag(operator: Operator, first: Any) -> None:
-    """Breaks when check mode changes a host, or doesn't warn about a tag and name the digest to use instead."""
+    """Check mode changes no host, warns about a tag and names the digest to use instead."""
     tags = {name: by_tag(reference) for name, reference in first.references.items()}
     run = operator.done("site", "--check", "--diff", **registry.variables(tags))
     assert run.changed, run.output
@@ -43,14 +43,14 @@ def test_check_mode_resolves_a_tag(operator: Operator, first: Any) -> None:
 
 
 def test_a_cluster_is_deployed_from_a_registry(operator: Operator, cluster: Cluster, shop: Registry, first: Any, on: Callable[[str], Any]) -> None:
-    """Breaks when the running program isn't the one in the image, or when a second run needs the registry again."""
+    """The programs from the images run, and a second run doesn't need the registry."""
     run = operator.done("site", **registry.variables(first.references))
     assert "artifact.source" not in run.output, "a digest needs no warning:\n" + run.output
     cluster.assert_whole()
     assert_run(on("one"), first)
     shop.stop()
-    again = operator.done("site")
-    assert again.changed == 0, again.output
+    second_run = operator.done("site")
+    assert second_run.changed == 0, second_run.output
     shop.start()
 
 
@@ -102,17 +102,17 @@ def layers(images: Any) -> list[str]:
     ],
 )
 def test_an_unavailable_image_is_refused(operator: Operator, shop: Registry, second: Any, breaks: Any, expect: str) -> None:
-    """Breaks when the member, whose image is good, is changed before the data node's bad image is detected."""
-    bad = breaks(shop, second, second.references[DB])
-    refused(operator, expect, **registry.variables({**second.references, DB: bad}))
+    """The data node's bad image is detected before the member, whose image is good, is changed."""
+    bad_reference = breaks(shop, second, second.references[DB])
+    refused(operator, expect, **registry.variables({**second.references, DB: bad_reference}))
 
 
 @pytest.mark.usefixtures("rows", "untouched")
 def test_a_registry_that_dies_in_the_middle_of_a_pull(operator: Operator, shop: Registry, second: Any) -> None:
-    """Breaks when a partial image is kept for the next run. The registry sends the manifest and part of a 2 MB layer."""
+    """No partial image is kept for the next run. The registry sends the manifest and part of a 2 MB layer."""
     with registry.cut(shop, 500_000) as proxy:
-        dying = second.references[DB].replace(shop.host, proxy.host)
-        refused(operator, "the transfer was interrupted: try again", **registry.variables({**second.references, DB: dying}))
+        cut_reference = second.references[DB].replace(shop.host, proxy.host)
+        refused(operator, "the transfer was interrupted: try again", **registry.variables({**second.references, DB: cut_reference}))
         assert proxy.left <= 0, "the download was too short to be interrupted"
 
 
@@ -134,10 +134,10 @@ def refused(operator: Operator, expect: str, **more: Any) -> Any:
 def test_an_upgrade_with_a_login_and_a_mirror(
     operator: Operator, cluster: Cluster, rows: Rows, locked_shop: Registry, first: Any, second: Any, on: Callable[[str], Any]
 ) -> None:
-    """Breaks when an unreachable mirror isn't skipped and reported, when the password is printed, or when a manifest lacks the version."""
+    """An unreachable mirror is skipped and reported, the password isn't printed, and each manifest has the version."""
     view = cluster.assert_whole()
-    pushed = {name: locked_shop.push(layout, name, "v2") for name, layout in second.layouts.items()}
-    mirrors: dict[str, Any] = {DB: [down(locked_shop, second, pushed[DB]), pushed[DB]], META: pushed[META]}
+    references = {name: locked_shop.push(layout, name, "v2") for name, layout in second.layouts.items()}
+    mirrors: dict[str, Any] = {DB: [down(locked_shop, second, references[DB]), references[DB]], META: references[META]}
     login = {"horaedb_cluster_registry_username": USER, "horaedb_cluster_registry_password": PASSWORD}
     run = operator.done("upgrade", "-vvv", **login, **registry.variables(mirrors))
     assert PASSWORD not in run.output

@@ -54,7 +54,7 @@ EACH = [{name: value} for name, value in OTHERS.items()] if os.environ.get("HORA
 
 @pytest.mark.parametrize("names", TOGETHER, ids=lambda names: "%s and %d more" % (names[0], len(names) - 1))
 def test_impossible_changes_are_refused(operator: Operator, cluster: Cluster, names: Sequence[str]) -> None:
-    """Breaks when a host is changed before the refusal, or when the message lacks the variable, the host, or whether move.yml can change it."""
+    """No host is changed, and the message names the variable, the host, and whether move.yml can change it."""
     # If the leader's address differs from the inventory, the cluster's settings can't be read from it.
     if cluster.leader() == MOVED["horaemeta_address"]:
         cluster.move_leader(next(host for host in cluster.members if host != cluster.leader()))
@@ -76,39 +76,39 @@ def shown(name: str) -> tuple[str, str]:
 
 @pytest.mark.parametrize("changes", EACH, ids=lambda changes: ",".join(changes) if len(changes) == 1 else "all")
 def test_changes_are_applied_by_a_rolling_restart(operator: Operator, load: Load, cluster: Cluster, changes: dict[str, object]) -> None:
-    """Breaks when check mode reports something else than the run does, when a second run changes something, or when a row is lost."""
+    """Check mode predicts the changes, a second run changes nothing, and no row is lost."""
     view = cluster.assert_whole()
     planned = operator.done("site", "--check", **changes)
     with load.phase("`site.yml`, %s" % (next(iter(changes)) if len(changes) == 1 else "%d variables at once" % len(changes))):
         rolled = operator.done("site", **changes)
     # The host that runs the final test counts as changed only in a real run.
-    foreseen, changed = ({host for host, counts in run.recap.items() if counts["changed"]} for run in (planned, rolled))
-    assert foreseen and foreseen <= changed, (foreseen, changed)
+    predicted, changed = ({host for host, counts in run.recap.items() if counts["changed"]} for run in (planned, rolled))
+    assert predicted and predicted <= changed, (predicted, changed)
     assert cluster.assert_whole() == view
     assert operator.done("site").changed == 0
 
 
 def test_ports_that_other_hosts_use_can_be_changed(operator: Operator, cluster: Cluster, machines: Machines) -> None:
-    """Breaks when a port is used before its daemon has moved to it or afterwards: the restart then hangs, and the keepers find every data node silent."""
+    """A port is used only while its daemon listens on it. Otherwise the restart hangs, and the keepers find every data node silent."""
     view = cluster.assert_whole()
-    there = replace(cluster, **{field: ROLLED[name] for field, name in PORTS.items()})  # type: ignore[arg-type]
-    load = Load(Ported(cluster.members, cluster.nodes, names=cluster.names, other_http_port=there.http_port))
-    for where in (there, cluster):
-        changes = {name: getattr(where, field) for field, name in PORTS.items()}
-        changes[PROXY_PORT] = 12379 if where is cluster else ROLLED[PROXY_PORT]
+    new_cluster = replace(cluster, **{field: ROLLED[name] for field, name in PORTS.items()})  # type: ignore[arg-type]
+    load = Load(Ported(cluster.members, cluster.nodes, names=cluster.names, other_http_port=new_cluster.http_port))
+    for target in (new_cluster, cluster):
+        changes = {name: getattr(target, field) for field, name in PORTS.items()}
+        changes[PROXY_PORT] = 12379 if target is cluster else ROLLED[PROXY_PORT]
         logged = {host: silences(machines, host) for host in cluster.members}
-        if where is there:
+        if target is new_cluster:
             # Before the restart, playbooks must find the daemons at their old ports.
             operator.done("status", **changes)
             assert "doesn't answer" not in operator.done("site", "--check", **changes).output
         with load.phase("`site.yml`, %d ports" % len(changes)):
-            if where is there:
+            if target is new_cluster:
                 operator.killed("site", at={"the members have rolled": ["PLAY [Restart the data nodes", "TASK ["]}, **changes)
                 # The members listen on both ports until the last data node has restarted.
                 planned = operator.done("site", "--check", **changes).recap
                 assert {host: planned[host]["changed"] for host in cluster.members} == dict.fromkeys(cluster.members, 0)
             operator.done("site", **changes)
-        assert where.assert_whole() == view
+        assert target.assert_whole() == view
         assert load.writer.refused() is None
         assert {host: silences(machines, host) for host in cluster.members} == logged
         assert operator.done("site").changed == 0
@@ -116,7 +116,7 @@ def test_ports_that_other_hosts_use_can_be_changed(operator: Operator, cluster: 
 
 
 def test_a_port_in_use_costs_no_shard(operator: Operator, cluster: Cluster, machines: Machines) -> None:
-    """Breaks when a data node stays stopped because its proxy can't be restarted with the new port."""
+    """A data node keeps running if its proxy can't be restarted with the new port."""
     view = cluster.assert_whole()
     with port_in_use(machines.on("db1"), 32379):
         operator.refused("site", **{PROXY_PORT: 32379}, expect=("horaedb-meta-proxy",))
@@ -126,15 +126,15 @@ def test_a_port_in_use_costs_no_shard(operator: Operator, cluster: Cluster, mach
 
 
 def test_a_balancer_replaces_the_proxies(operator: Operator, load: Load, cluster: Cluster, machines: Machines) -> None:
-    """Breaks when a data node loses HoraeMeta during the change in either direction, or when the leftover proxies aren't reported."""
+    """Data nodes keep reaching HoraeMeta during the change in either direction, and leftover proxies are reported."""
     view, proxy = cluster.assert_whole(), machines.on("db1")
     # Like a proxy, but reachable from all hosts.
     config = proxy.check_output("tr '\\0' '\\n' < /proc/$(systemctl show -P MainPID horaedb-meta-proxy)/cmdline | grep haproxy.cfg")
     proxy.check_output("sed 's/bind 127.0.0.1:.*/bind 0.0.0.0:12390/; s/bind 127.0.0.2:.*/bind 127.0.0.2:12391/' %s > /run/balancer.cfg", config)
     proxy.check_output("systemd-run --unit=balancer /usr/sbin/haproxy -db -f /run/balancer.cfg")
     with load.phase("`site.yml`, a balancer in the place of the proxies"):
-        left = operator.done("site", horaedb_meta_endpoint="http://%s:12390" % cluster.nodes["db1"])
-        assert (remedy := "systemctl disable --now horaedb-meta-proxy") in left.output
+        run = operator.done("site", horaedb_meta_endpoint="http://%s:12390" % cluster.nodes["db1"])
+        assert (remedy := "systemctl disable --now horaedb-meta-proxy") in run.output
         for host in cluster.nodes:
             machines.on(host).check_output(remedy)
         assert operator.done("site").changed == 0
@@ -146,12 +146,12 @@ def test_a_balancer_replaces_the_proxies(operator: Operator, load: Load, cluster
 
 
 def test_hosts_get_other_names_in_the_inventory(operator: Operator, load: Load, cluster: Cluster) -> None:
-    """Breaks when a renamed host is taken for another member or data node."""
+    """A renamed host remains the same member or data node."""
     view, renamed = cluster.assert_whole(), operator.renamed({"meta2": "second", "db2": "store"})
-    for who, names in ((renamed, "other names"), (operator, "former names")):
+    for current_operator, names in ((renamed, "other names"), (operator, "former names")):
         with load.phase("`site.yml`, a member and a data node with their %s" % names):
-            who.done("site")
-        assert who.done("site").changed == 0
+            current_operator.done("site")
+        assert current_operator.done("site").changed == 0
         assert cluster.assert_whole() == view
 
 

@@ -66,14 +66,14 @@ FAULTS: dict[str, tuple[Fault, set[str]]] = {
     "a data node's host without power": (without_power, {"db1"}),
     "two data nodes within 3 s": (two_within_three_seconds, {"db2", "db3"}),
 }
-CASES = [pytest.param(what, marks=[] if number == 0 else pytest.mark.only_with("HORAE_FAULTS")) for number, what in enumerate(FAULTS)]
+CASES = [pytest.param(fault_name, marks=[] if number == 0 else pytest.mark.only_with("HORAE_FAULTS")) for number, fault_name in enumerate(FAULTS)]
 
 
 @pytest.mark.parametrize("what", CASES)
 def test_a_node_that_comes_back_finds_its_shards(
     cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, what: str
 ) -> None:
-    """Breaks when a keeper doesn't detect this fault, reacts too late, stops after an election, or moves the leadership to an unreachable member."""
+    """The keepers detect the fault in time, also after an election, and move the leadership to a reachable member."""
     view, (fault, _hosts) = cluster.assert_whole(30), FAULTS[what]
     with load.phase("%s, for %g s" % (what, away)):
         with contextlib.ExitStack() as stack:
@@ -89,7 +89,7 @@ def test_a_node_that_comes_back_finds_its_shards(
 def test_without_keepers_an_absent_node_loses_its_shards(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, what: str
 ) -> None:
-    """Breaks when the shards survive without the keepers: the tests above would then prove nothing."""
+    """Control case: if the shards survived without the keepers, the tests above would prove nothing."""
     view, (fault, hosts) = cluster.assert_whole(30), FAULTS[what]
     lost = {shard for shard, host in view.items() if host in hosts}
     with load.phase("%s, for %g s without keepers, then `repair.yml`" % (what, away)):
@@ -120,7 +120,7 @@ def cut_off_for_a_while(cluster: Cluster, keys: Keys, machines: Machines, view: 
 
 
 def test_no_shard_is_closed_while_a_member_is_gone(cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when HoraeDB renews its shard locks through an unreachable member: it then closes and reopens shards during the whole absence."""
+    """HoraeDB must not renew its shard locks through an unreachable member: it would close and reopen shards during the whole absence."""
     view, closed = cluster.assert_whole(30), shards_closed(cluster, machines)
     with load.phase("the leader's cable pulled, for longer than shard locks live"), machines.cut_off(cluster.leader()):
         pass_time(35)
@@ -144,7 +144,7 @@ def disagreed(cluster: Cluster) -> str | None:
 def test_a_leader_that_was_cut_off_takes_no_shard_from_the_next_one(
     cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float
 ) -> None:
-    """Breaks when a leader without a network forgets the data nodes that it can't hear, and writes this to etcd after its return."""
+    """A leader without a network must not forget the data nodes and write this to etcd after its return."""
     view = cluster.assert_whole(30)
     with load.phase("the leader's cable pulled, for %g s" % away):
         cut_off_for_a_while(cluster, keys, machines, view, away)
@@ -154,7 +154,7 @@ def test_a_leader_that_was_cut_off_takes_no_shard_from_the_next_one(
 
 @pytest.mark.only_with("HORAE_FAULTS")
 def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
-    """Breaks when the shards survive without the keepers: the test above would then prove nothing."""
+    """Control case: if the shards survived without the keepers, the test above would prove nothing."""
     view = cluster.assert_whole(30)
     with load.phase("the leader's cable pulled, for %g s without keepers, then `repair.yml`" % away):
         with machines.stopped(KEEPER, *cluster.members):

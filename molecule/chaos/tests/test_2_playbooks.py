@@ -34,13 +34,13 @@ def replaced(before: Processes, after: Processes, unit: str) -> set[str]:
 def test_a_roll_stops_when_another_daemon_fails(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
-    """Breaks when a rolling restart continues while a member or data node is down: the next stop would cost the quorum, or the shards of a second node."""
+    """While a member or data node is down, the next stop would cost the quorum, or the shards of a second node."""
     view, before = cluster.assert_whole(30), running()
-    gone = (("meta2", "horaemeta"), ("db3", "horaedb"))
+    victims = (("meta2", "horaemeta"), ("db3", "horaedb"))
 
     def fail() -> None:
         until(lambda: None if replaced(before, running(), "horaedb") else "db1 has not stopped", 90)
-        for place in gone:
+        for place in victims:
             machines.kill(*place)
 
     with load.phase("`restart.yml`, and meanwhile a member and another data node are killed"):
@@ -51,7 +51,7 @@ def test_a_roll_stops_when_another_daemon_fails(
             assert "data node db3" in run.output
             until(lambda: keys.differs(view), 15)
         finally:
-            for place in gone:
+            for place in victims:
                 machines.revive(*place)
         until(cluster.problem, 60)
     assert replaced(before, running(), "horaedb") == {"db1", "db3"}
@@ -63,7 +63,7 @@ def test_a_roll_stops_when_another_daemon_fails(
 def test_a_roll_waits_for_a_member_that_cannot_be_reached_for_a_while(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
-    """Breaks when a member without a network counts as healthy, or when it blocks the run permanently."""
+    """A member without a network doesn't count as healthy, and the run continues after its return."""
     view, before = cluster.assert_whole(30), running()
     rolled: list[set[str]] = []
 
@@ -83,7 +83,7 @@ def test_a_roll_waits_for_a_member_that_cannot_be_reached_for_a_while(
 def test_a_killed_proxy_and_wrong_clocks_are_harmless(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines
 ) -> None:
-    """Breaks when a rolling restart compares the clocks of two hosts, or when a data node fails because its proxy restarts."""
+    """A rolling restart doesn't compare the clocks of two hosts, and a data node survives a restart of its proxy."""
     view = cluster.assert_whole(30)
     with machines.another_time("meta2", TEN_MINUTES, "horaemeta", KEEPER), machines.another_time("db2", -TEN_MINUTES, "horaedb"):
         machines.on("meta2").check_output("systemctl restart %s" % KEEPER)
@@ -109,7 +109,6 @@ def test_a_killed_proxy_and_wrong_clocks_are_harmless(
 def test_a_full_disk_stops_an_upgrade_before_anything_is_restarted(
     operator: Operator, cluster: Cluster, machines: Machines, running: Callable[[], Processes], tmp_path: Path
 ) -> None:
-    """Breaks when a full disk is detected only after other hosts have been restarted."""
     before = running()
     with machines.full_disk("db2", "/opt/horaedb"):
         operator.refused("upgrade", expect=("db2", "/opt/horaedb", "MiB free"), **programs.variables(programs.later(tmp_path, 1)))
@@ -120,12 +119,12 @@ def test_a_full_disk_stops_an_upgrade_before_anything_is_restarted(
 def test_a_node_with_a_wrong_configuration_is_rolled_back(
     operator: Operator, cluster: Cluster, load: Load, running: Callable[[], Processes]
 ) -> None:
-    """Breaks when a second node gets the bad configuration, or when the first one isn't rolled back before its shards are forgotten."""
+    """The first node is rolled back before its shards are forgotten, and no other node gets the bad configuration."""
     view, before = cluster.assert_whole(30), running()
     # No etcd listens there: HoraeDB starts and answers, but never gets a shard lock.
-    wrong = {"horaedb_settings": {"cluster_deployment": {"etcd_client": {"server_addrs": ["127.0.0.1:9"]}}}}
+    bad_settings = {"horaedb_settings": {"cluster_deployment": {"etcd_client": {"server_addrs": ["127.0.0.1:9"]}}}}
     with load.phase("`upgrade.yml` with a configuration that never gets ready"):
-        operator.refused("upgrade", hosts={host: {**PATIENCE, **wrong} for host in cluster.nodes}, expect=("Failed to grant lease",))
+        operator.refused("upgrade", hosts={host: {**PATIENCE, **bad_settings} for host in cluster.nodes}, expect=("Failed to grant lease",))
     after = running()
     first = next(iter(cluster.nodes))
     assert replaced(before, after, "horaedb") == {first}
@@ -136,7 +135,7 @@ def test_a_node_with_a_wrong_configuration_is_rolled_back(
 def test_a_configuration_edited_by_hand_is_restored(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, on: Callable[[str], Any], away: float
 ) -> None:
-    """Breaks when the keepers give up on a node that restarts repeatedly, or when site.yml can't correct the edited file."""
+    """The keepers protect a node that restarts repeatedly, and site.yml corrects the edited file."""
     view = cluster.assert_whole(30)
     with load.phase("a data node with a broken configuration, then `site.yml`"):
         on("db3").check_output("printf '[nonsense\\n' >> $(readlink -f /etc/horaedb/horaedb.toml)")

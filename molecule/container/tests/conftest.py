@@ -42,12 +42,12 @@ def image(binaries: dict[str, Path], tmp_path_factory: pytest.TempPathFactory) -
 def broken(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], str]:
     """Return a function that builds an image with a broken HoraeDB, such as broken("crash")."""
 
-    def made(flavour: str) -> str:
+    def build_image(flavour: str) -> str:
         folder = tmp_path_factory.mktemp(flavour)
         program = programs.broken(folder / "programs", flavour)[programs.DB]
         return container_image.archive(folder, {programs.DB: program}, flavour)
 
-    return made
+    return build_image
 
 
 @pytest.fixture(scope="session")

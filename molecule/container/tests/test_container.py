@@ -42,7 +42,7 @@ def runs_by_podman(host: Any, daemon: str) -> bool:
 
 
 def test_a_bare_host_gets_a_cluster_in_containers(operator: Operator, cluster: Cluster, image: str, on: Callable[[str], Any]) -> None:
-    """Breaks when an archive isn't sent or loaded, or when user, network, data or configuration differ between container and host."""
+    """The archive is sent and loaded, and user, network, data and configuration are the same in the container and on the host."""
     run = operator.done("site", "-vvv", "--diff", **method("podman", image))
     assert canary.leaks("the output", run.output) == []
     cluster.assert_whole()
@@ -52,7 +52,7 @@ def test_a_bare_host_gets_a_cluster_in_containers(operator: Operator, cluster: C
 
 
 def test_a_killed_daemon_and_a_killed_client_come_back(cluster: Cluster, rows: Rows, on: Callable[[str], Any]) -> None:
-    """Breaks when the container's client survives its daemon, or the daemon its client: the next start then fails.
+    """The container's client and its daemon must end together, or the next start fails.
     This test comes early because HoraeDB isn't stopped in its first 30 s, and the next tests take that long.
     """
     rows.write()
@@ -71,12 +71,12 @@ def test_a_killed_daemon_and_a_killed_client_come_back(cluster: Cluster, rows: R
 def _same(host: Any, before: Mapping[str, Process]) -> str | None:
     """Return the processes that haven't been replaced yet, or None."""
     pids = {daemon: host.check_output("systemctl show --property=MainPID --value %s", daemon) for daemon in before}
-    left = [daemon for daemon, pid in pids.items() if pid in ("0", str(before[daemon].pid))]
-    return "%s didn't come back" % ", ".join(left) if left else None
+    pending = [daemon for daemon, pid in pids.items() if pid in ("0", str(before[daemon].pid))]
+    return "%s didn't come back" % ", ".join(pending) if pending else None
 
 
 def test_a_member_that_hangs_in_its_container_is_killed_there(cluster: Cluster, rows: Rows, on: Callable[[str], Any]) -> None:
-    """Breaks when the keeper kills only the container's client, so that the member keeps hanging or blocks the ports."""
+    """If the keeper killed only the container's client, the member would keep hanging or block the ports."""
     if daemons_of(cluster) == "real":
         pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
     rows.write()
@@ -91,12 +91,12 @@ def test_a_member_that_hangs_in_its_container_is_killed_there(cluster: Cluster, 
 
 
 def test_a_container_has_only_the_privileges_that_it_needs(on: Callable[[str], Any]) -> None:
-    """Breaks when the container lacks a sandbox setting of the unit, or when the unit's limits don't apply to the daemon."""
+    """The unit's sandbox settings and limits apply to the daemon in the container."""
     for daemon in DAEMONS:
         pid = daemon_pid(on("one"), daemon)
-        found = status(on("one"), pid)
-        assert {name: int(found[name], 16) for name in ("CapEff", "CapPrm", "CapBnd")} == {"CapEff": 0, "CapPrm": 0, "CapBnd": 0}
-        assert (found["NoNewPrivs"], found["Seccomp"]) == ("1", "2")
+        fields = status(on("one"), pid)
+        assert {name: int(fields[name], 16) for name in ("CapEff", "CapPrm", "CapBnd")} == {"CapEff": 0, "CapPrm": 0, "CapBnd": 0}
+        assert (fields["NoNewPrivs"], fields["Seccomp"]) == ("1", "2")
         assert "/system.slice/%s.service" % daemon in on("one").check_output("cat /proc/%s/cgroup", pid)
         mounts = [line.split() for line in on("one").check_output("cat /proc/%s/mountinfo", pid).splitlines()]
         # Fields 5 and 6 are the mount point and its options.
@@ -104,7 +104,7 @@ def test_a_container_has_only_the_privileges_that_it_needs(on: Callable[[str], A
 
 
 def test_the_container_logs_to_the_file_of_the_unit(on: Callable[[str], Any]) -> None:
-    """Breaks when podman stores the daemon's output, which contains secrets, or when the daemon owns its log file."""
+    """podman must not store the daemon's output, which contains secrets, and the daemon must not own its log file."""
     for daemon in DAEMONS:
         log = on("one").file("/var/log/%s/%s.log" % (daemon, daemon))
         assert log.size > 0
@@ -113,14 +113,13 @@ def test_the_container_logs_to_the_file_of_the_unit(on: Callable[[str], Any]) ->
 
 
 def test_a_second_run_changes_nothing_and_sends_nothing(operator: Operator) -> None:
-    """Breaks when the check for changes ignores the container, or when the archive is sent again."""
     run = operator.done("site")
     assert run.changed == 0, run.output
     assert run.executions["one", "horaedb.cluster.daemon"] == 0, run.executions
 
 
 def test_only_root_and_the_daemon_can_read_secrets(on: Callable[[str], Any], cluster: Cluster) -> None:
-    """Breaks when a secret is in podman's command line, or in a file of podman that other users can read."""
+    """No secret is in podman's command line, or in a file of podman that other users can read."""
     for daemon in DAEMONS:
         environment = on("one").check_output("tr '\\0' '\\n' < /proc/%s/environ", daemon_pid(on("one"), daemon))
         assert "HORAE_TEST_PASSWORD=canary-in-the-environment" in environment.splitlines(), "the daemon doesn't get it"
@@ -131,7 +130,7 @@ def test_only_root_and_the_daemon_can_read_secrets(on: Callable[[str], Any], clu
 def test_an_image_that_never_gets_ready_is_rolled_back(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], broken: Callable[[str], str]
 ) -> None:
-    """Breaks when the previous generation's image has been deleted, or when the name of its container is still in use."""
+    """The rollback needs the previous generation's image, and the name of its container must be free."""
     view, before = cluster.assert_whole(), process(on("one"), "horaedb")
     operator.refused("site", expect=("simulated crash of this build",), horaedb_binary=broken("crash"), **PATIENCE)
     after = process(on("one"), "horaedb")
@@ -143,7 +142,7 @@ def test_an_image_that_never_gets_ready_is_rolled_back(
 def test_changing_the_install_method_keeps_the_rows(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], image: str, binaries: dict[str, Path]
 ) -> None:
-    """Breaks when user, directories or ports differ between the installation methods, or when an old container remains."""
+    """Both installation methods use the same user, directories and ports, and no old container remains."""
     for name, sources in (("binary", binaries), ("podman", dict.fromkeys(binaries, image))):
         rows.write()
         view = cluster.assert_whole()

@@ -11,7 +11,6 @@ from tests.support.cluster import Cluster
 
 
 def test_check_mode_on_fresh_hosts_predicts_all_changes_and_makes_none(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
-    """Breaks when a task fails or changes something in check mode because nothing is installed yet."""
     hosts = {name: on(name) for name in (*cluster.members, *cluster.nodes)}
     before = fingerprint.take(hosts)
     run = playbook.run("site.yml", inventory, "--check", "--diff")

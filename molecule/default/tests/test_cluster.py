@@ -27,35 +27,34 @@ EXPOSURE = 2.0
 
 
 def test_served_shards_match_the_view_and_the_record(cluster: Cluster) -> None:
-    """Breaks when site.yml succeeds although a shard is unmapped, not Ready, on another node, or recorded incorrectly."""
+    """After site.yml, every shard is mapped, Ready on its node, and recorded correctly."""
     view = cluster.assert_whole(timeout=0)
     assert set(view) == SHARDS
     assert set(view.values()) == set(cluster.nodes), "a data node without any shard"
 
 
 def test_the_inventory_plugin_lists_the_cluster(cluster: Cluster, tmp_path: Path) -> None:
-    """Breaks when the inventory plugin omits a host or reports the wrong leader."""
+    """The plugin lists every host and the correct leader."""
     source = tmp_path / "horaemeta.yml"
     source.write_text(json.dumps({"plugin": "horaedb.cluster.horaemeta", "members": ["http://%s:2379" % cluster.members["meta2"]]}))
-    surroundings = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
+    process_env = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
     command = ["ansible-inventory", "-i", str(source), "--list"]
-    output = subprocess.run(command, cwd=ROOT, env=surroundings, check=True, capture_output=True, text=True).stdout
-    listing = json.loads(output, object_hook=lambda found: found.get("__ansible_unsafe", found))
-    known = {host: listing["_meta"]["hostvars"][host]["ansible_host"] for group in ("horaemeta", "horaedb") for host in listing[group]["hosts"]}
-    assert sorted(known.values()) == sorted((*cluster.members.values(), *cluster.nodes.values()))
-    assert [known[host] for host in listing["horaemeta_leader"]["hosts"]] == [cluster.members[cluster.leader()]]
+    output = subprocess.run(command, cwd=ROOT, env=process_env, check=True, capture_output=True, text=True).stdout
+    listing = json.loads(output, object_hook=lambda mapping: mapping.get("__ansible_unsafe", mapping))
+    addresses = {host: listing["_meta"]["hostvars"][host]["ansible_host"] for group in ("horaemeta", "horaedb") for host in listing[group]["hosts"]}
+    assert sorted(addresses.values()) == sorted((*cluster.members.values(), *cluster.nodes.values()))
+    assert [addresses[host] for host in listing["horaemeta_leader"]["hosts"]] == [cluster.members[cluster.leader()]]
     assert {shard for host in listing["horaedb"]["hosts"] for shard in listing["_meta"]["hostvars"][host]["horaedb_shards"]} == SHARDS
 
 
 def test_rows_written_through_each_node_are_read_through_all(rows: Rows) -> None:
-    """Breaks when a node accepts no tables or rows, or can't route to the others: a wrong address, port or meta_addr."""
     rows.write()
     rows.assert_kept()
 
 
 @pytest.mark.parametrize(("name", "unit", "user"), UNITS)
 def test_each_daemon_is_enabled_and_runs_in_its_sandbox(name: str, unit: str, user: str, on: Callable[[str], Any]) -> None:
-    """Breaks when a unit isn't enabled, has no sandbox or runs as root, or when all users can read its files."""
+    """Each unit is enabled and sandboxed, doesn't run as root, and has files that other users can't read."""
     host = on(name)
     assert host.service(unit).is_enabled and host.service(unit).is_running
     pid = host.check_output("systemctl show --property=MainPID --value %s", unit)

@@ -34,7 +34,7 @@ def assert_within(executions: Counter[tuple[str, str]], least: int, most: int, c
 
 
 def test_the_first_deployment_is_within_its_budget(cluster: Cluster) -> None:
-    """Breaks when a first deployment runs more than three modules per daemon, or more than two for the cluster. It counts the modules of converge."""
+    """The budget is three modules per daemon and two for the cluster. The test counts the modules of converge."""
     logs = sorted(Path(os.environ["HORAE_COUNT"]).glob("executions-*"))
     runs = [Counter(tuple(line.split(" ", 1)) for line in log.read_text().splitlines()) for log in logs]
     first = next(run for run in runs if run["meta1", DAEMON])
@@ -43,7 +43,7 @@ def test_the_first_deployment_is_within_its_budget(cluster: Cluster) -> None:
 
 
 def test_a_run_without_changes_is_within_its_budget(cluster: Cluster, operator: Operator) -> None:
-    """Breaks when site.yml runs a module although a shell command has found no change, more than two for the cluster, or an additional task."""
+    """The budget is no module for a daemon, two for the cluster, and TASKS tasks."""
     run = operator.deploy()
     assert run.changed == 0 and run.output.count("\nSuccess: ") == 1, run.output
     assert_within(run.executions, 0, 0, cluster)
@@ -52,7 +52,7 @@ def test_a_run_without_changes_is_within_its_budget(cluster: Cluster, operator: 
 
 
 def test_the_status_needs_no_module(operator: Operator) -> None:
-    """Breaks when status.yml sends a module to a host, which takes half a second more."""
+    """Sending a module to a host would take half a second more."""
     run = operator.run(path="playbooks/status.yml", horaedb_cluster_status_fail="never")
     assert run.rc == 0 and not run.executions, (run.executions, run.output)
 
@@ -61,7 +61,7 @@ def test_the_status_needs_no_module(operator: Operator) -> None:
 def test_a_run_without_changes_is_near_the_floor(
     cluster: Cluster, inventory: Path, operator: Operator, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    """Breaks when site.yml takes more than 2.5 times the minimum without changes."""
+    """Without changes, site.yml takes at most 2.5 times the minimum."""
     floor = Floor(cluster, inventory, tmp_path_factory.mktemp("ssh"))
     floors, seconds = [], []
     for _number in range(ROUNDS):

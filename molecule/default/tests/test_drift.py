@@ -18,7 +18,7 @@ ROTATION = "/etc/logrotate.d/horaedb"
 def test_files_edited_by_hand_are_restored(
     operator: Operator, cluster: Cluster, on: Callable[[str], Any], processes: Callable[[], Processes]
 ) -> None:
-    """Breaks when an edit isn't detected, when a process that may have read it isn't restarted, or when other processes are."""
+    """Each edit is detected, and only the processes that may have read it are restarted."""
     follower = next(host for host in cluster.members if host != cluster.leader())
     before = processes()
     files = [("db3", CONFIG), (follower, UNIT), ("db1", ROTATION), ("db2", CONFIG)]
@@ -39,7 +39,7 @@ def test_files_edited_by_hand_are_restored(
 def test_stopped_services_are_started(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], processes: Callable[[], Processes]
 ) -> None:
-    """Breaks when site.yml doesn't start a service that is installed but stopped, or when it restarts other services."""
+    """site.yml starts the stopped services and restarts no others."""
     rows.write()
     view, before, leader = cluster.assert_whole(), processes(), cluster.leader()
     follower, successor = (host for host in cluster.members if host != leader)

@@ -34,18 +34,18 @@ def assert_one_at_a_time(reader: Reader, rolled: Sequence[Restart]) -> None:
     A move of the leadership may interrupt all hosts at once.
     """
     assert_in_turn(rolled)
-    away = {restart.host: reader.outages(restart.host) for restart in rolled}
-    print("away: %s" % {host: ["%.1f s" % outage.seconds for outage in found] for host, found in away.items()})
-    assert too_long([outage.seconds for found in away.values() for outage in found], LONGEST_OUTAGE) == [], away
+    outages = {restart.host: reader.outages(restart.host) for restart in rolled}
+    print("away: %s" % {host: ["%.1f s" % outage.seconds for outage in host_outages] for host, host_outages in outages.items()})
+    assert too_long([outage.seconds for host_outages in outages.values() for outage in host_outages], LONGEST_OUTAGE) == [], outages
     for before, after in pairwise(rolled):
-        late = max((outage.ended for outage in away[before.host] if outage.began <= before.started), default=before.started) - after.stopping
+        late = max((outage.ended for outage in outages[before.host] if outage.began <= before.started), default=before.started) - after.stopping
         assert late <= 0, "%s was stopped %.1f s before %s could be read again" % (after.host, late, before.host)
 
 
 def test_members_are_rolled_one_by_one_and_the_leader_last(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], processes: Callable[[], Processes]
 ) -> None:
-    """Breaks when the leader is stopped while it leads or before the others, when two members are down at once, or when a data node is restarted."""
+    """The leadership moves before the leader is stopped, and no data node is restarted."""
     rows.write()
     leader = next(iter(cluster.members))
     cluster.move_leader(leader)  # the first in the inventory, so that the order isn't a coincidence
@@ -66,7 +66,7 @@ def test_members_are_rolled_one_by_one_and_the_leader_last(
 
 
 def test_the_plan_lists_the_restarts(operator: Operator, cluster: Cluster, processes: Callable[[], Processes]) -> None:
-    """Breaks when plan.yml changes something, or reports fewer changes than site.yml would make."""
+    """plan.yml reports the changes that site.yml would make, and changes nothing."""
     before = processes()
     run = operator.run(path="playbooks/plan.yml", horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
     assert run.rc == 0, run.output
@@ -79,28 +79,28 @@ def test_the_plan_lists_the_restarts(operator: Operator, cluster: Cluster, proce
 def test_the_status_reports_drift(
     operator: Operator, cluster: Cluster, on: Callable[[str], Any], tmp_path: pathlib.Path
 ) -> None:
-    """Breaks when status.yml misses a change that wasn't deployed, reports a difference that doesn't exist, or changes a host.
-    Also breaks when one host that can't be compared hides the results of the others.
+    """status.yml reports exactly the changes that weren't deployed, and changes no host.
+    A host that can't be compared doesn't hide the results of the others.
     """
     options = {"horaedb_cluster_status_drift": True, "horaedb_cluster_status_fail": "never"}
     unknown, *others = cluster.nodes
-    nowhere = {unknown: {"horaedb_binary": "/nonexistent/horaedb-server"}}
-    run = operator.run(path="playbooks/status.yml", hosts=nowhere, **options, horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
+    missing_binary = {unknown: {"horaedb_binary": "/nonexistent/horaedb-server"}}
+    run = operator.run(path="playbooks/status.yml", hosts=missing_binary, **options, horaedb_settings={**secret_settings(), "logger": {"level": "debug"}})
     assert run.rc == 0, run.output
     assert re.search("warning  %s: horaedb .*compared" % unknown, run.output), run.output
     for host in others:
         assert re.search("warning  %s: .*configuration .*horaedb" % host, run.output), run.output
         assert not on(host).file("/opt/horaedb/staged").exists
     # Check mode gives the same result, because status.yml changes nothing.
-    same = operator.run("--check", path="playbooks/status.yml", **options, horaedb_cluster_status_file=str(tmp_path / "status.json"))
-    assert same.rc == 0 and "differs from the inventory" not in same.output and "didn't run" not in same.output, same.output
+    check_run = operator.run("--check", path="playbooks/status.yml", **options, horaedb_cluster_status_file=str(tmp_path / "status.json"))
+    assert check_run.rc == 0 and "differs from the inventory" not in check_run.output and "didn't run" not in check_run.output, check_run.output
     assert json.loads((tmp_path / "status.json").read_text())["drift"] == []
 
 
 def test_data_nodes_are_rolled_one_by_one_without_losing_a_table(
     operator: Operator, cluster: Cluster, rows: Rows, on: Callable[[str], Any], processes: Callable[[], Processes]
 ) -> None:
-    """Breaks when two data nodes are down at once or one for too long, when a shard or a row is lost, or when a member is restarted."""
+    """No data node is down for too long, no shard or row is lost, and no member is restarted."""
     rows.write()
     view, before, began = cluster.assert_whole(), processes(), time.monotonic()
     with Reader(rows.readers()) as reader:
@@ -115,7 +115,6 @@ def test_data_nodes_are_rolled_one_by_one_without_losing_a_table(
 
 
 def test_a_second_run_changes_nothing(operator: Operator, processes: Callable[[], Processes]) -> None:
-    """Breaks when a second run restarts or stages the same configuration again."""
     before = processes()
     assert operator.deploy().changed == 0
     assert processes() == before

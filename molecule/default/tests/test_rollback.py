@@ -40,11 +40,11 @@ def assert_the_good_configuration_is_green(operator: Operator, before: Processes
 
 
 def test_a_configuration_that_never_gets_ready(operator: Operator, cluster: Cluster, rows: Rows, processes: Callable[[], Processes]) -> None:
-    """Breaks when the next member is changed too, when the old generation isn't restarted, or when shards are lost."""
+    """The first member returns to its old generation, the next member isn't changed, and no shard is lost."""
     # The file is valid, but etcd has only one millisecond to start, so HoraeMeta gives up each time.
-    wrong = {"horaemeta_settings": {"etcd-start-timeout-ms": 1}}
+    bad_settings = {"horaemeta_settings": {"etcd-start-timeout-ms": 1}}
     first = next(host for host in cluster.members if host != cluster.leader())
-    assert_taken_back(operator, cluster, rows, processes, "horaemeta", first, dict.fromkeys(cluster.members, wrong), "start etcd server timeout")
+    assert_taken_back(operator, cluster, rows, processes, "horaemeta", first, dict.fromkeys(cluster.members, bad_settings), "start etcd server timeout")
 
 
 def test_a_binary_that_never_gets_ready(
@@ -55,8 +55,8 @@ def test_a_binary_that_never_gets_ready(
     broken: Callable[[str, str], str],
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Breaks when a daemon that runs but never answers stays on a host or reaches a second one. `operations` tests a daemon that crashes.
-    Also breaks when the progress output doesn't name the data node that the run is waiting for.
+    """A daemon that runs but never answers is rolled back and reaches no second host. `operations` tests a daemon that crashes.
+    The progress output names the data node that the run is waiting for.
     """
     for name, value in {"ANSIBLE_CALLBACKS_ENABLED": "horaedb.cluster.progress", "HORAEDB_PROGRESS_EVERY": "2", "HORAEDB_PROGRESS_MISSING": "3"}.items():
         monkeypatch.setenv(name, value)

@@ -1,4 +1,4 @@
-"""Secrets stay in the files that are made for them."""
+"""Secrets appear only in their intended files."""
 
 from __future__ import annotations
 
@@ -30,17 +30,17 @@ def test_the_canaries_are_where_they_belong(on: Callable[[str], Any]) -> None:
 
 
 def test_other_users_cannot_read_secrets(hosts: Iterable[Any]) -> None:
-    """Breaks when other users can read a file with a secret, or when a process argument, systemd or the journal contains one."""
+    """Covers files, process arguments, systemd and the journal."""
     assert [leak for host in hosts for leak in canary.leaks_on(host)] == []
 
 
 def test_the_cluster_itself_holds_no_secret(cluster: Cluster) -> None:
-    """Breaks when the record, the journal or the operation lock contains a secret: every snapshot would include it."""
+    """Every snapshot would include a secret in the record, the journal or the operation lock."""
     assert canary.leaks_in_etcd(cluster.members["meta1"]) == []
 
 
 def test_ansible_shows_no_secret(operator: Operator, hosts: Iterable[Any]) -> None:
-    """Breaks when a diff, a result or a task's arguments contain an old or new secret, even at the highest verbosity."""
+    """Diffs, results and task arguments contain no old or new secret, even at the highest verbosity."""
     run = operator.run("--check", "--diff", "-vvv", **canary.CHANGED)
     assert run.rc == 0, run.output
     assert "HORAE_TEST_PASSWORD" in run.output and "key_secret" in run.output, "no diff of the files with secrets"

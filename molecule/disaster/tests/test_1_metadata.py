@@ -33,11 +33,11 @@ etcdctl snapshot save foreign.snapshot; kill $foreign
 
 
 def wipe(machines: Machines, members: Iterable[str]) -> None:
-    def one(member: str) -> None:
+    def wipe_member(member: str) -> None:
         machines.on(member).check_output("systemctl stop horaemeta && rm -rf /var/lib/horaemeta/*")
 
     with ThreadPoolExecutor(3) as pool:
-        list(pool.map(one, members))
+        list(pool.map(wipe_member, members))
 
 
 def restore_from(source: object) -> dict[str, Any]:
@@ -47,7 +47,7 @@ def restore_from(source: object) -> dict[str, Any]:
 def test_wiped_members_are_restored_from_a_backup(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, tmp_path: Path
 ) -> None:
-    """Breaks when a backup can't be restored, when a damaged or unrelated snapshot is accepted, or when a row is lost.
+    """A damaged or unrelated snapshot is refused, and a good one restores every row.
     systemd may have restarted data nodes meanwhile, because shard locks last 30 s.
     """
     view, began = cluster.assert_whole(), time.monotonic()
@@ -57,9 +57,9 @@ def test_wiped_members_are_restored_from_a_backup(
     keys.delete_below(LOCK)
     [backup] = tmp_path.glob("*.snapshot")
     assert str(backup) in saved.output and backup.stat().st_mode & 0o077 == 0
-    described = backup.with_suffix(".json").read_text()
-    assert "canary" not in described and "HORAE_TEST_PASSWORD" in described
-    description = json.loads(described)
+    description_text = backup.with_suffix(".json").read_text()
+    assert "canary" not in description_text and "HORAE_TEST_PASSWORD" in description_text
+    description = json.loads(description_text)
     assert description["snapshot"]["size"] == backup.stat().st_size and description["snapshot"]["revision"] > 10 and description["snapshot"]["keys"] > 10
     assert description["summary"]["healthy"] and description["configurations"]["db1"]["horaedb"]["file"]["node"]["addr"] == cluster.nodes["db1"]
     with load.phase("`restore.yml`, the disks of all members were lost"):
@@ -89,16 +89,16 @@ def test_wiped_members_are_restored_from_a_backup(
 
 
 def test_the_last_member_with_a_disk_restores_the_others(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a lost quorum costs the changes since the last snapshot, or when an interrupted restore can't be repeated."""
+    """The changes since the last snapshot survive a lost quorum, and an interrupted restore can be repeated."""
     view = cluster.assert_whole()
     with load.phase("`restore.yml`, the disks of two of three members were lost, killed once"):
         wipe(machines, ["meta1", "meta2"])
-        dead = operator.run("restore", watch=lambda line: "Stop HoraeMeta and replace its directories" in line, kill_after=1, **restore_from("meta3"))
-        assert dead.rc == -signal.SIGKILL
-        again = operator.run("restore", **restore_from("meta3"))
-        if again.rc != 0:
+        killed_run = operator.run("restore", watch=lambda line: "Stop HoraeMeta and replace its directories" in line, kill_after=1, **restore_from("meta3"))
+        assert killed_run.rc == -signal.SIGKILL
+        second_run = operator.run("restore", **restore_from("meta3"))
+        if second_run.rc != 0:
             # The interrupted run had already restored the quorum.
-            assert "If a restore was interrupted" in " ".join(again.output.split())
+            assert "If a restore was interrupted" in " ".join(second_run.output.split())
             operator.done("repair")
         assert cluster.assert_whole(90) == view
         until(load.writer.refused, 30)
@@ -106,15 +106,15 @@ def test_the_last_member_with_a_disk_restores_the_others(operator: Operator, clu
 
 
 def test_metadata_come_back_on_fewer_members_while_a_host_is_dead(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a restore needs every host, or when a host that returns with its old metadata disturbs the others."""
+    """A restore doesn't need every host, and a host that returns with its old metadata doesn't disturb the others."""
     view = cluster.assert_whole()
-    left: dict[str, Any] = {"groups": {"horaemeta": ["meta2", "meta3"]}}
+    survivors: dict[str, Any] = {"groups": {"horaemeta": ["meta2", "meta3"]}}
     with load.phase("`restore.yml` on two members, the third one's host is dead, and `replace_member.yml`"):
         wipe(machines, ["meta2"])
         with machines.without_power("meta1"):
-            operator.done("restore", **restore_from("newest"), **left)
+            operator.done("restore", **restore_from("newest"), **survivors)
             # Data nodes keep connecting to the dead member until they are restarted.
-            operator.done("site", **left)
+            operator.done("site", **survivors)
         operator.done("replace_member", extra={"horaemeta_replace": "meta1"})
         assert cluster.assert_whole(90) == view
         until(load.writer.refused, 30)
@@ -122,19 +122,19 @@ def test_metadata_come_back_on_fewer_members_while_a_host_is_dead(operator: Oper
 
 
 def test_tables_created_and_dropped_since_the_snapshot_are_reconciled(operator: Operator, cluster: Cluster, machines: Machines) -> None:
-    """Breaks when a dropped table keeps its shard from opening, or when a new table shows the rows of a lost one after a restart."""
+    """A dropped table doesn't keep its shard from opening, and a new table doesn't show a lost table's rows after a restart."""
     endpoint, kept = cluster.sql("db1"), Rows(cluster, "kept")
     kept.write()
-    gone = spread(cluster, "gone")
+    dropped_tables = spread(cluster, "gone")
     operator.done("backup")
-    for [table] in gone.values():
+    for [table] in dropped_tables.values():
         sql(endpoint, "DROP TABLE %s" % table)
     # HoraeMeta reserves table IDs in blocks of 20, and a new leader starts with the next block.
     cluster.move_leader(next(member for member in cluster.members if member != cluster.leader()))
     Rows(cluster, "lost").write()
     wipe(machines, cluster.members)
     restored = operator.done("restore", **restore_from("newest"))
-    assert sorted(re.findall(r"Removed from HoraeMeta, [^:]*: (\w+)", restored.output)) == sorted(table for [table] in gone.values())
+    assert sorted(re.findall(r"Removed from HoraeMeta, [^:]*: (\w+)", restored.output)) == sorted(table for [table] in dropped_tables.values())
     new = Rows(cluster, "new")
     new.write(rows=2)
     crashed = time.monotonic()
@@ -148,7 +148,7 @@ def test_tables_created_and_dropped_since_the_snapshot_are_reconciled(operator: 
 
 
 def test_a_repair_completes_an_interrupted_restore(operator: Operator, cluster: Cluster, keys: Keys, machines: Machines) -> None:
-    """Breaks when new tables reuse the IDs, and thus the rows, of lost ones. `guards` tests the warning of site.yml."""
+    """New tables must not reuse the IDs, and thus the rows, of lost ones. `guards` tests the warning of site.yml."""
     numbers, leader = "/horaedb/%s/TableID" % NAME, cluster.leader()
     [before] = keys.below(numbers).values()
     # The traces of an interrupted restore: one member stopped before the table ID counter was advanced, another one after it.
@@ -164,7 +164,7 @@ def test_a_repair_completes_an_interrupted_restore(operator: Operator, cluster: 
 
 
 def test_a_timer_saves_the_metadata_without_a_controller(operator: Operator, machines: Machines) -> None:
-    """Breaks when the timer doesn't start the backup, or when status.yml doesn't show the age of the last snapshot."""
+    """The timer starts the backup, and status.yml shows the age of the last snapshot."""
     schedule = {"horaemeta_snapshot_calendar": "daily", "horaemeta_snapshot_textfile_dir": "/srv"}
     meta2 = machines.on("meta2")
 
@@ -183,13 +183,13 @@ def test_a_timer_saves_the_metadata_without_a_controller(operator: Operator, mac
     assert "horaemeta-snapshot.service" in meta2.check_output("systemctl list-timers --no-pager")
     began = time.monotonic()
     meta2.check_output("systemctl start horaemeta-snapshot")
-    taken = time.monotonic()
+    saved_at = time.monotonic()
     assert newest() > before
     size = int(meta2.check_output("stat -c %s /var/backups/horaemeta/" + newest()))
     assert "\nhoraemeta_snapshot_size_bytes %d\n" % size in meta2.file("/srv/horaemeta_snapshot.prom").content_string
     assert operator.done("schedule_backups", extra=schedule).changed == 0
     operator.done("schedule_backups")
     assert meta2.run("systemctl is-active horaemeta-snapshot.timer").rc != 0
-    youngest = (time.monotonic() - taken) // 60
+    youngest = (time.monotonic() - saved_at) // 60
     age_match = re.search(r"last snapshot of the metadata: (\d+) min ago, on meta2", operator.done("status").output)
     assert age_match and youngest <= int(age_match[1]) <= (time.monotonic() - began) // 60

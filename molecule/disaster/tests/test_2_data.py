@@ -24,13 +24,13 @@ def lose_disk(node: Host) -> None:
 
 
 def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a backup can't be restored, when a damaged one is accepted, or when a row is lost."""
+    """A damaged backup is refused, and a good one restores its rows."""
     view, rows, db1 = cluster.assert_whole(), Rows(cluster, "copied"), machines.on("db1")
     rows.write()
     db1.check_output("rm -rf /srv/copies && mkdir /srv/copies && mount -t tmpfs copies /srv/copies")
     machines.on("db2").check_output("mkdir -p /srv/copies && mount -t tmpfs copies /srv/copies")
-    gone = "while systemctl is-active -q horaedb; do sleep 0.05; done; umount -l /srv/copies"
-    machines.on("db2").check_output("nohup sh -c '%s' >/dev/null 2>&1 &" % gone)
+    unmount_script = "while systemctl is-active -q horaedb; do sleep 0.05; done; umount -l /srv/copies"
+    machines.on("db2").check_output("nohup sh -c '%s' >/dev/null 2>&1 &" % unmount_script)
     with load.phase("`backup_data.yml`, the share goes while the second data node is stopped"):
         failed = operator.run("backup_data", extra={"horaedb_data_backup_dir": "/srv/copies"})
     assert failed.rc != 0 and "/srv/copies is on the system disk" in " ".join(failed.output.split())
@@ -41,7 +41,7 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
         operator.done("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"})
     load.assert_kept()
     # A table that HoraeMeta lists but the backup lacks, in a shard with other tables.
-    since = spread(cluster, "since")["db1"][0]
+    new_table = spread(cluster, "since")["db1"][0]
     assert not db1.file("/var/lib/horaedb/.held-data").exists
     [copy] = db1.check_output("ls /srv/copies/*.sha256").split()
     copy = copy[: -len(".sha256")]
@@ -55,17 +55,17 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
     operator.refused("restore_data", "--limit", "db1", expect=("is a copy of db2",), extra=other)
     operator.killed("restore_data", "--limit", "db1", at={"half restored": ["TASK [horaedb.cluster.horaedb : Restore its data]"]}, kill_after=0.5, **restore)
     restored = operator.done("restore_data", "--limit", "db1", **restore)
-    assert re.search(r"Removed from HoraeMeta, [^:]*: [\w, ]*\b%s\b" % since, " ".join(restored.output.split()))
+    assert re.search(r"Removed from HoraeMeta, [^:]*: [\w, ]*\b%s\b" % new_table, " ".join(restored.output.split()))
     assert cluster.assert_whole() == view
     rows.assert_kept()
-    make(cluster, since)
+    make(cluster, new_table)
     # Rows written after the backup were only on the lost disk.
     load.start_again()
     assert operator.done("site").changed == 0
 
 
 def test_a_disk_without_a_copy_costs_its_own_tables_and_no_other(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when tables are deleted without consent, or when the node accepts no new tables afterwards."""
+    """Tables are deleted only with consent, and the node accepts new tables afterwards."""
     view, rows, db2 = cluster.assert_whole(), Rows(cluster, "lost"), machines.on("db2")
     rows.write()
     table = rows.owners["db2"]

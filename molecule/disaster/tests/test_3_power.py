@@ -9,7 +9,7 @@ from tests.support.operator import Operator
 
 
 def test_everything_is_stopped_and_comes_back(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a shard is forgotten between stopping its node and stopping the members, or when an interrupted stop can't be repeated."""
+    """No shard is forgotten between stopping its node and stopping the members, and an interrupted stop can be repeated."""
     view = cluster.assert_whole()
     # Data nodes lose their shard locks if all members are down.
     operator.refused("stop", "--limit", "horaemeta", expect=("db1, db2, db3 would keep running",))

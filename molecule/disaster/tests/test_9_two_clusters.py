@@ -14,19 +14,19 @@ from tests.support.operator import Operator
 def test_two_members_that_return_after_a_restore_are_refused(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines
 ) -> None:
-    """Breaks when playbooks use the old quorum, which still has its disks and two of three votes, instead of the restored member."""
-    view, gone = cluster.assert_whole(), ["meta1", "meta2"]
-    left: dict[str, Any] = {"groups": {"horaemeta": ["meta3"]}}
+    """Playbooks must not use the old quorum, which still has its disks and two of three votes, instead of the restored member."""
+    view, dead_hosts = cluster.assert_whole(), ["meta1", "meta2"]
+    survivors: dict[str, Any] = {"groups": {"horaemeta": ["meta3"]}}
     with load.phase("`restore.yml` on one member, two hosts are dead and come back, and `replace_member.yml`"):
-        with machines.without_power(gone[0]), machines.without_power(gone[1]):
-            operator.done("restore", extra={"horaemeta_restore_from": "meta3"}, **left)
-            operator.done("site", **left)
-        until(lambda: None if agreed_leader(cluster) in gone else "the old members have no leader", 60)
+        with machines.without_power(dead_hosts[0]), machines.without_power(dead_hosts[1]):
+            operator.done("restore", extra={"horaemeta_restore_from": "meta3"}, **survivors)
+            operator.done("site", **survivors)
+        until(lambda: None if agreed_leader(cluster) in dead_hosts else "the old members have no leader", 60)
         refused = operator.refused("site", expect=("they are 2 clusters", "meta1 and meta2; meta3", "systemctl disable --now horaemeta"))
         assert refused.changed == 0
-        for host in gone:
+        for host in dead_hosts:
             machines.on(host).check_output("systemctl disable --now horaemeta")
-        operator.done("replace_member", extra={"horaemeta_replace": ",".join(gone)})
+        operator.done("replace_member", extra={"horaemeta_replace": ",".join(dead_hosts)})
         assert cluster.assert_whole(90) == view
         until(load.writer.refused, 30)
     assert operator.done("site").changed == 0

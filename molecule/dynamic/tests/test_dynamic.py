@@ -48,7 +48,7 @@ def assert_refused(run: Run, *findings: Sequence[str]) -> None:
 @pytest.mark.usefixtures("untouched")
 class TestRefused:
     def test_no_bucket_and_no_broker(self, operator: Operator, storage: Storage) -> None:
-        """Breaks when HoraeDB is started with a store that loses acknowledged rows."""
+        """HoraeDB must not be started with a store that loses acknowledged rows."""
         port = free_port(storage.address)
         run = operator.run(
             horaedb_object_store=dict(storage.store, bucket="nowhere"), horaedb_wal=kafka_table("%s:%d" % (storage.address, port))
@@ -61,14 +61,14 @@ class TestRefused:
         )
 
     def test_a_secret_that_is_wrong_on_one_node(self, operator: Operator, storage: Storage) -> None:
-        """Breaks when only one node's storage is tested, or when the output contains a secret, even at the highest verbosity."""
-        wrong = dict(storage.store, key_secret="canary-" + storage.secret)
-        run = operator.run("-vvv", "--diff", hosts={"db2": {"horaedb_object_store": wrong}})
+        """Every node's storage is tested, and the output contains no secret, even at the highest verbosity."""
+        bad_store = dict(storage.store, key_secret="canary-" + storage.secret)
+        run = operator.run("-vvv", "--diff", hosts={"db2": {"horaedb_object_store": bad_store}})
         assert_refused(run, ["[store.secret] db2:", "horaedb_object_store.key_secret"])
         assert "canary-" not in run.output and storage.secret not in run.output
 
     def test_what_belongs_to_another_cluster(self, operator: Operator, storage: Storage) -> None:
-        """Breaks when two clusters can use the same names in one bucket or one Kafka."""
+        """Two clusters can't use the same names in one bucket or one Kafka."""
         other = json.dumps({"cluster": "defaultCluster", "members": {"http://192.0.2.11:2380": "0123456789abcdef"}})
         storage.s3.admin.put_object(Bucket=BUCKET, Key=MARK, Body=other.encode())
         run = operator.run(horaedb_wal=kafka_table(storage.outsider.name))
@@ -83,7 +83,6 @@ class TestRefused:
 def test_it_deploys_and_marks_the_storage_and_shows_no_secret(
     operator: Operator, storage: Storage, cluster: Cluster, hosts: dict[str, Any]
 ) -> None:
-    """Breaks when correct settings are refused, when the marker object isn't written, or when output or journal contain a secret."""
     run = operator.run("--diff")
     assert run.rc == 0, run.output
     cluster.assert_whole()
@@ -97,7 +96,7 @@ def test_it_deploys_and_marks_the_storage_and_shows_no_secret(
 
 
 def test_a_page_for_a_browser_has_the_state_of_the_cluster(operator: Operator, storage: Storage, cluster: Cluster, tmp_path: Path) -> None:
-    """Breaks when report.yml writes an incomplete page or none, or when other users can read it."""
+    """report.yml writes a complete page that other users can't read."""
     run = operator.run("--extra-vars", "horaedb_cluster_report_dir=%s" % tmp_path, path="playbooks/report.yml")
     assert run.rc == 0, run.output
     page = tmp_path / "defaultCluster.html"
@@ -107,30 +106,29 @@ def test_a_page_for_a_browser_has_the_state_of_the_cluster(operator: Operator, s
 
 
 def test_data_nodes_are_taken_out_one_at_a_time(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
-    """Breaks when a shard may return to a process that had it during another node's downtime, or when the lock isn't released."""
+    """A shard must not return to a process that had it during another node's downtime. The refused run releases the lock."""
     before = {node: process(hosts[node], "horaedb") for node in cluster.nodes}
     refused = operator.run("--limit", "db1,db2", "--extra-vars", "horaedb_downtime_command=uptime", path="playbooks/downtime.yml")
     assert refused.rc != 0 and "one data node at a time" in " ".join(refused.output.split())
     assert {node: process(hosts[node], "horaedb") for node in cluster.nodes} == before
-    again = operator.run()
-    assert again.rc == 0 and again.changed == 0, again.output
+    second_run = operator.run()
+    assert second_run.rc == 0 and second_run.changed == 0, second_run.output
 
 
 def test_a_bundle_for_support_has_the_logs_and_no_secret(operator: Operator, storage: Storage, cluster: Cluster, tmp_path: Path) -> None:
-    """Breaks when the support archive contains a secret, or lacks the logs."""
     run = operator.run("--extra-vars", "horaedb_cluster_support_dir=%s" % tmp_path, path="playbooks/support.yml")
     assert run.rc == 0, run.output
     [archive] = tmp_path.glob("defaultCluster-support.*.tar.gz")
     with tarfile.open(archive) as packed:
-        found = {Path(one.name).name: packed.extractfile(one).read().decode() for one in packed if one.isfile()}  # type: ignore[union-attr]
-    assert set(found) == {"status.json", *(host + ".txt" for host in (*cluster.members, *cluster.nodes))}
-    assert all(storage.secret not in text for text in found.values()) and storage.secret not in run.output
-    assert "key_secret" in found["db1.txt"] and "===== journalctl" in found["db1.txt"]
-    assert json.loads(found["status.json"])["healthy"] is True
+        contents = {Path(member.name).name: packed.extractfile(member).read().decode() for member in packed if member.isfile()}  # type: ignore[union-attr]
+    assert set(contents) == {"status.json", *(host + ".txt" for host in (*cluster.members, *cluster.nodes))}
+    assert all(storage.secret not in text for text in contents.values()) and storage.secret not in run.output
+    assert "key_secret" in contents["db1.txt"] and "===== journalctl" in contents["db1.txt"]
+    assert json.loads(contents["status.json"])["healthy"] is True
 
 
 def test_another_place_for_the_objects_is_refused(operator: Operator, storage: Storage, hosts: dict[str, Any]) -> None:
-    """Breaks when data nodes are restarted with a prefix that has none of their tables: they would run, but without any rows."""
+    """With a prefix that has none of their tables, data nodes would run, but without any rows."""
     before = {host: process(hosts[host], "horaedb") for host in hosts if host.startswith("db")}
     run = operator.run(horaedb_object_store=dict(storage.store, prefix="elsewhere"))
     assert_refused(run, ["[store.moved] db1, db2, db3:", "horaedb/production", "elsewhere", "Set horaedb_object_store back"])
@@ -138,12 +136,12 @@ def test_another_place_for_the_objects_is_refused(operator: Operator, storage: S
 
 
 def test_a_second_run_changes_nothing_and_checks_each_node_once(operator: Operator, storage: Storage, cluster: Cluster) -> None:
-    """Breaks when a cluster takes its own marker, objects and topics for another cluster's, or when a run tests the storage more than once per node."""
+    """The cluster recognizes its own marker, objects and topics."""
     before = storage.s3.text(BUCKET, MARK)
     run = operator.run()
     assert (run.rc, run.changed) == (0, 0), run.output
-    tried = Counter({host: count for (host, module), count in run.executions.items() if module == CHECK})
-    assert tried == Counter(dict.fromkeys(cluster.nodes, 1))
+    checks = Counter({host: count for (host, module), count in run.executions.items() if module == CHECK})
+    assert checks == Counter(dict.fromkeys(cluster.nodes, 1))
     assert storage.s3.text(BUCKET, MARK) == before
 
 
@@ -162,34 +160,36 @@ GO_ON = BY_HAND[: BY_HAND.index("    - horaedb.cluster.cluster:")] + """
 
 
 def test_the_scheduler_is_frozen_and_a_second_cluster_is_made(operator: Operator, cluster: Cluster, tmp_path: Path) -> None:
-    """Breaks when the modules `shard` and `cluster` report a change that HoraeMeta didn't make, or repeat a change."""
-    by_hand, go_on = tmp_path / "by_hand.yml", tmp_path / "go_on.yml"
+    """The modules `shard` and `cluster` report only changes that HoraeMeta made, and don't repeat them."""
+    by_hand, unfreeze = tmp_path / "by_hand.yml", tmp_path / "go_on.yml"
     by_hand.write_text(BY_HAND)
-    go_on.write_text(GO_ON)
+    unfreeze.write_text(GO_ON)
     api = "http://%s:8080" % next(iter(cluster.members.values()))
-    done = operator.run(path=str(by_hand))
+    first_run = operator.run(path=str(by_hand))
     try:
-        assert (done.rc, done.changed) == (0, 2), done.output
+        assert (first_run.rc, first_run.changed) == (0, 2), first_run.output
         assert get(api + "/debug/clusters/defaultCluster/enableSchedule")["data"] is True  # type: ignore[index]
         clusters = get(api + "/api/v1/clusters")["data"]  # type: ignore[index]
-        assert [one["ShardTotal"] for one in clusters if one["Name"] == "metrics"] == [4]
-        again = operator.run(path=str(by_hand))
-        assert (again.rc, again.changed) == (0, 0), again.output
+        assert [entry["ShardTotal"] for entry in clusters if entry["Name"] == "metrics"] == [4]
+        second_run = operator.run(path=str(by_hand))
+        assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
     finally:
         # A frozen scheduler doesn't reassign shards, which would break later tests.
-        gone_on = operator.run(path=str(go_on))
-    assert gone_on.changed == 1, gone_on.output
+        unfreeze_run = operator.run(path=str(unfreeze))
+    assert unfreeze_run.changed == 1, unfreeze_run.output
     until(cluster.problem, 30)
 
 
 def test_temporary_shard_owners_are_restarted_before_the_next_downtime(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
-    """Breaks when a shard may return to a process that had it during the first downtime, or when site.yml restarts data nodes for this more than once."""
+    """A shard must not return to a process that had it during the first downtime. site.yml restarts these data nodes only once."""
     before = {node: process(hosts[node], "horaedb") for node in cluster.nodes}
     rows = Rows(cluster, "out")
     rows.write()
-    out, again = (operator.run("--limit", "db1", "--extra-vars", "horaedb_downtime_command=uptime", path="playbooks/downtime.yml") for _time in range(2))
-    assert out.rc == 0 and "db2, db3 gave shards to other data nodes" in " ".join(out.output.split()), out.output
-    assert again.rc != 0 and "Run horaedb.cluster.site first" in " ".join(again.output.split()), again.output
+    first_run, second_run = (
+        operator.run("--limit", "db1", "--extra-vars", "horaedb_downtime_command=uptime", path="playbooks/downtime.yml") for _time in range(2)
+    )
+    assert first_run.rc == 0 and "db2, db3 gave shards to other data nodes" in " ".join(first_run.output.split()), first_run.output
+    assert second_run.rc != 0 and "Run horaedb.cluster.site first" in " ".join(second_run.output.split()), second_run.output
     assert [node for node in cluster.nodes if process(hosts[node], "horaedb") != before[node]] == ["db1"]
     runs = [operator.run() for _time in range(2)]
     assert [(run.rc, bool(run.changed)) for run in runs] == [(0, True), (0, False)], runs[-1].output
@@ -198,7 +198,7 @@ def test_temporary_shard_owners_are_restarted_before_the_next_downtime(operator:
 
 
 def test_data_nodes_are_moved_one_at_a_time(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
-    """Breaks when a shard may return to a process that had it before another node was moved, or when a move loses a row."""
+    """A shard must not return to a process that had it before another node was moved, and a move loses no row."""
     rows, other = Rows(cluster, "moved"), {"horaedb_user": "tsdb"}
     rows.write()
     refused = operator.run(hosts={"db1": other, "db2": other}, path="playbooks/move.yml")
@@ -208,31 +208,31 @@ def test_data_nodes_are_moved_one_at_a_time(operator: Operator, cluster: Cluster
     assert hosts["db1"].file("/var/lib/horaedb").user == "tsdb"
     cluster.assert_whole()
     rows.assert_kept()
-    again = operator.run(hosts={"db1": other})
-    assert again.rc == 0 and again.changed == 0, again.output
+    second_run = operator.run(hosts={"db1": other})
+    assert second_run.rc == 0 and second_run.changed == 0, second_run.output
 
 
 def test_the_shards_of_a_dead_node_come_back_on_the_others(cluster: Cluster, machines: Machines) -> None:
-    """Breaks when data nodes don't share their storage, or when failover is disabled."""
+    """This needs shared storage and enabled failover."""
     rows = Rows(cluster)
     rows.write()
     lost = {shard for shard, host in cluster.view().items() if host == "db1"}
     assert lost
     machines.kill("db1", "horaedb")
-    left = Cluster(cluster.members, {host: address for host, address in cluster.nodes.items() if host != "db1"})
-    until(lambda: missing(left, rows), FAILOVER)
-    assert lost <= set(left.view())
+    survivors = Cluster(cluster.members, {host: address for host, address in cluster.nodes.items() if host != "db1"})
+    until(lambda: missing(survivors, rows), FAILOVER)
+    assert lost <= set(survivors.view())
 
 
-def missing(left: Cluster, rows: Rows) -> str | None:
+def missing(survivors: Cluster, rows: Rows) -> str | None:
     """Return the first shard or acknowledged row that the remaining nodes don't serve yet, or None."""
     try:
-        view = left.view()
+        view = survivors.view()
         if set(view) != SHARDS:
             return "the view has shards %s" % sorted(view)
-        for host in left.nodes:
+        for host in survivors.nodes:
             for table in rows.owners.values():
-                values = sql(left.sql(host), "SELECT value FROM %s" % table)["rows"]
+                values = sql(survivors.sql(host), "SELECT value FROM %s" % table)["rows"]
                 if len(values) != 5:  # type: ignore[arg-type]
                     return "%s has %s" % (table, values)
     except (Refused, KeyError) as refused:

@@ -38,21 +38,21 @@ class Killer:
         """Kill runs at tasks of a successful run. Each run starts with the state that the previous one left."""
         output = self._operator.shortest_output(name, *arguments, extra=more.get("extra")) or self._operator.run(name, *arguments, "--check", **more).output
         tasks = kills.chosen(output, KILLS)
-        ended: list[bool] = []
+        completed: list[bool] = []
 
         def start(kill_at: Callable[[str], bool], kill_after: float) -> Run:
             run = self._operator.run(name, *arguments, watch=kill_at, kill_after=kill_after, **more)
-            ended.append(run.rc == 0)
+            completed.append(run.rc == 0)
             return run
 
         killed = []
         with self._load.phase("`%s.yml`, killed" % name) as phase:
-            for where in kills.at_some_tasks(start, tasks):
-                killed.append(where)
+            for kill_point in kills.at_some_tasks(start, tasks):
+                killed.append(kill_point)
                 after_each()
             print("%s: killed at\n%s" % (name, "\n".join(killed)))
             phase.name += " once" if len(killed) == 1 else " %d times" % len(killed)
-            if not ended[-1]:
+            if not completed[-1]:
                 self._operator.done(name, *arguments, **more)
         assert killed, "no run was killed"
 
@@ -68,7 +68,7 @@ def killer(operator: Operator, load: Load, cluster: Cluster, on: Callable[[str],
 
 @pytest.mark.only_with(kills.VARIABLE)
 def test_a_restart_killed_anywhere_is_completed(killer: Killer, cluster: Cluster, load: Load, keys: Keys) -> None:
-    """Breaks when the lock of a dead controller blocks the next run, or when the data node loses its protection."""
+    """The lock of a dead controller doesn't block the next run, and the data node stays protected."""
     view = cluster.assert_whole()
     # The killed run may have left a module behind that has just stopped a daemon.
     killer.kill("restart", "--limit", "meta2,db2", after_each=lambda: until(load.writer.refused, 60))
@@ -81,7 +81,6 @@ def test_a_restart_killed_anywhere_is_completed(killer: Killer, cluster: Cluster
 def test_an_upgrade_killed_anywhere_is_completed(
     killer: Killer, cluster: Cluster, on: Callable[[str], Any], places: list[tuple[str, str]], tmp_path: Path
 ) -> None:
-    """Breaks when an interrupted upgrade leaves an old process running."""
     view = cluster.assert_whole()
     old = {place: process(on(place[0]), place[1]).generation for place in places}
     killer.kill("upgrade", **programs.variables(programs.later(tmp_path, 3)))
@@ -94,7 +93,7 @@ def test_an_upgrade_killed_anywhere_is_completed(
 
 @pytest.mark.only_with(kills.VARIABLE)
 def test_a_downtime_killed_anywhere_begins_and_ends(killer: Killer, cluster: Cluster, keys: Keys, machines: Machines) -> None:
-    """Breaks when a node is stopped without a record, so that its downtime can't be ended, or when it loses its protection with the controller."""
+    """A stopped node always has a record, so that its downtime can be ended, and stays protected without the controller."""
     view = cluster.assert_whole()
     killer.kill("downtime", "--limit", "db1", extra={"horaedb_downtime": "begin"}, after_each=lambda: assert_mapped(keys, view))
     assert not machines.runs("db1", "horaedb") and set(keys.downtimes()) == {"db1"}
@@ -107,7 +106,7 @@ def test_a_downtime_killed_anywhere_begins_and_ends(killer: Killer, cluster: Clu
 
 @pytest.mark.only_with(kills.VARIABLE)
 def test_maintenance_killed_anywhere_is_completed(killer: Killer, cluster: Cluster, keys: Keys) -> None:
-    """Breaks when a host that an interrupted run took out of service blocks the next run, or stays out of service."""
+    """A host that an interrupted run took out of service doesn't block the next run, and returns to service."""
     view = cluster.assert_whole()
     killer.kill(
         "downtime", "--limit", "meta2,db2", extra={"horaedb_downtime_command": "uptime"}, after_each=lambda: assert_mapped(keys, view)
@@ -117,7 +116,7 @@ def test_maintenance_killed_anywhere_is_completed(killer: Killer, cluster: Clust
 
 
 def test_a_repair_killed_anywhere_is_resumed(killer: Killer, cluster: Cluster, keys: Keys, machines: Machines) -> None:
-    """Breaks when a cluster stays dynamic because the run that changed it was killed."""
+    """The cluster becomes static again, even if the run that made it dynamic was killed."""
     view = cluster.assert_whole()
     lost = {shard for shard, host in view.items() if host == "db1"}
     with machines.stopped(KEEPER, *cluster.members), machines.stopped("horaedb", "db1"):

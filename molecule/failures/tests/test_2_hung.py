@@ -34,7 +34,7 @@ def with_keepers(*cases: bool, long: tuple[bool, ...] = ()) -> pytest.MarkDecora
 
 # The longest outage of all tables together, in seconds: two requests of 1 s each, the move, and some time for a busy machine.
 LONGEST = 15.0
-# The longest outage in seconds, counted from a playbook's first look at the cluster. The time that Ansible takes before it isn't relevant.
+# The longest outage in seconds, counted from a playbook's first read of the cluster. Ansible's time before that doesn't count.
 LOOKED = 10.0
 FIRST_LOOK = "read the cluster]"
 # A hung leader never recovers. This is longer than any election, lease or lock of HoraeMeta, except the shard locks.
@@ -91,17 +91,17 @@ def unread(cluster: Cluster, host: str, table: str) -> str | None:
 def assert_bounded(phase: Phase, longest: float = LONGEST, stopped: str = "") -> None:
     """Check the length of the outages. `stopped`: a data node that is down for another reason, whose tables are ignored."""
     print("%s: failed for %s, %d of %d reads" % (phase.name, phase.outages, phase.failed_reads, phase.reads))
-    others = [outage for host, found in phase.outages.items() if host != stopped for outage in found]
+    others = [outage for host, host_outages in phase.outages.items() if host != stopped for outage in host_outages]
     assert all(outage <= longest for outage in others), phase.outages
 
 
-def name(what: str, keepers: bool) -> str:
-    return "%s, and the new leader hangs%s" % (what, "" if keepers else ", without keepers")
+def name(operation: str, keepers: bool) -> str:
+    return "%s, and the new leader hangs%s" % (operation, "" if keepers else ", without keepers")
 
 
 @with_keepers(True, False, long=(True, False))
 def test_a_restart(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
-    """Breaks when a member is stopped while the leader hangs, or when the run fails because the next leader hangs."""
+    """No member is stopped while the leader hangs, and the run succeeds although the next leader hangs."""
     view = cluster.assert_whole()
     with load.phase(name("`restart.yml`, the leader's host and a data node", keepers)) as phase, hangs.met(SECOND):
         operator.done("restart", "--limit", "%s,db1" % FIRST)
@@ -111,7 +111,7 @@ def test_a_restart(operator: Operator, cluster: Cluster, load: Load, hangs: Hang
 
 @with_keepers(True, False)
 def test_a_second_hang_in_a_row(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
-    """Breaks when only the first of several hangs is resolved, or when the run waits for a leader that has no successor."""
+    """Each of several hangs is resolved, and the run doesn't wait for a leader that has no successor."""
     view = cluster.assert_whole()
     # A keeper returns the leadership to the member that is about to restart.
     members = [FIRST, SECOND, THIRD] if keepers else [SECOND, THIRD]
@@ -123,7 +123,7 @@ def test_a_second_hang_in_a_row(operator: Operator, cluster: Cluster, load: Load
 
 @with_keepers(True, False, long=(False,))
 def test_an_upgrade(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool, tmp_path: Path) -> None:
-    """Breaks when an upgrade takes a hung leader for a broken binary."""
+    """An upgrade doesn't take a hung leader for a broken binary."""
     view = cluster.assert_whole()
     later = programs.variables(programs.later(tmp_path, 4 if keepers else 5))
     with load.phase(name("`upgrade.yml` of the members", keepers)) as phase, hangs.met(SECOND):
@@ -134,7 +134,7 @@ def test_an_upgrade(operator: Operator, cluster: Cluster, load: Load, hangs: Han
 
 @with_keepers(True, False, long=(True,))
 def test_a_downtime(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
-    """Breaks when a data node in planned downtime is forgotten because the new leader hangs."""
+    """A data node in planned downtime isn't forgotten when the new leader hangs."""
     view = cluster.assert_whole()
     with load.phase(name("`downtime.yml` of a data node", keepers)) as phase, hangs.met(SECOND):
         operator.done("downtime", "--limit", "db1", extra={"horaedb_downtime_command": "uptime"})
@@ -144,7 +144,7 @@ def test_a_downtime(operator: Operator, cluster: Cluster, load: Load, hangs: Han
 
 @with_keepers(True, False, long=(True,))
 def test_a_roll_of_site(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
-    """Breaks when a hung leader causes a rollback of the configuration, or leaves some members with the old one."""
+    """A hung leader causes no rollback, and all members get the new configuration."""
     view = cluster.assert_whole()
     change = {"horaemeta_settings": {"log": {"level": "debug" if keepers else "info"}}, "horaemeta_ready_timeout": 61 if keepers else 62}
     with load.phase(name("`site.yml`, a changed setting of the members", keepers)) as phase, hangs.met(SECOND):
@@ -156,7 +156,7 @@ def test_a_roll_of_site(operator: Operator, cluster: Cluster, load: Load, hangs:
 
 @with_keepers(True, long=(True,))
 def test_a_repair_beside_the_keepers(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
-    """Breaks when a keeper and a playbook disturb each other when they resolve the same hang."""
+    """A keeper and a playbook can resolve the same hang without disturbing each other."""
     view = cluster.assert_whole()
     with load.phase(name("`repair.yml`", keepers)) as phase, hangs.met(SECOND):
         hangs.elect(SECOND)
@@ -169,7 +169,7 @@ def test_a_repair_beside_the_keepers(operator: Operator, cluster: Cluster, load:
 def test_a_data_node_that_is_killed(
     cluster: Cluster, load: Load, keys: Keys, machines: Machines, hangs: Hangs, away: float, keepers: bool
 ) -> None:
-    """Breaks when the keeper's move of the leadership ends in a hang, and the node is forgotten or its tables stay unavailable."""
+    """If the keeper's move of the leadership ends in a hang, the node isn't forgotten and its tables become available again."""
     view = cluster.assert_whole()
     with load.phase(name("SIGKILL of a data node for %g s" % away, keepers)) as phase, hangs.met(SECOND):
         with machines.killed("db1", "horaedb"):
@@ -184,7 +184,7 @@ def test_a_data_node_that_is_killed(
 def test_without_keepers_it_hangs_until_a_repair(
     operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, machines: Machines, keepers: bool
 ) -> None:
-    """Breaks when the hang ends by itself, because these tests would then prove nothing, or when repair.yml or status.yml don't detect it."""
+    """status.yml and repair.yml detect the hang. If it ended by itself, these tests would prove nothing."""
     view = cluster.assert_whole()
     assert not any(machines.runs(host, KEEPER) for host in cluster.members)
     with load.phase(name("`repair.yml` after %g s" % FOR_EVER, keepers)) as phase, hangs.met(SECOND):
@@ -196,11 +196,11 @@ def test_without_keepers_it_hangs_until_a_repair(
         pass_time(FOR_EVER, since=began)
         assert hangs.hung(SECOND)
         repaired = time.monotonic()
-        looked: list[float] = []
-        operator.done("repair", watch=once(FIRST_LOOK, do=lambda: looked.append(time.monotonic())))
+        read_times: list[float] = []
+        operator.done("repair", watch=once(FIRST_LOOK, do=lambda: read_times.append(time.monotonic())))
     assert any(SECOND in line and "HANGS" in line for line in output.splitlines()), output
-    answered = [one for one in phase.attempts if one.error is None and began + 1 < one.at < repaired]
+    answered = [attempt for attempt in phase.attempts if attempt.error is None and began + 1 < attempt.at < repaired]
     assert answered == [], "a read succeeded while the leader hung"
     assert cluster.assert_whole() == view
-    assert_bounded(phase, LOOKED + looked[0] - began)
+    assert_bounded(phase, LOOKED + read_times[0] - began)
     assert any(SECOND in line and "cured" in line for line in operator.done("status").output.splitlines())

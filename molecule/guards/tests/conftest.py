@@ -34,12 +34,12 @@ def site(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Site:
 @pytest.fixture(scope="session")
 def hosts(site: Site, on: Callable[[str], Any]) -> Hosts:
     """All hosts, some of them with problems from the start."""
-    every = {name: on(name) for name in site.addresses}
+    all_hosts = {name: on(name) for name in site.addresses}
     # A user who can log in but can't become root, and a systemd from 2019.
-    every["meta1"].check_output("id plain 2>&- || useradd --create-home --shell /bin/bash plain && echo plain:a-password | chpasswd")
-    every["nopy"].check_output("printf '#!/bin/sh\\necho systemd 241\\n' > /usr/local/bin/systemctl && chmod +x /usr/local/bin/systemctl")
-    every["db1"].check_output("mkdir -p /srv/theirs && touch /srv/theirs/file && chown -R games: /srv/theirs && ln -sfn /var/lib /srv/link")
-    return every
+    all_hosts["meta1"].check_output("id plain 2>&- || useradd --create-home --shell /bin/bash plain && echo plain:a-password | chpasswd")
+    all_hosts["nopy"].check_output("printf '#!/bin/sh\\necho systemd 241\\n' > /usr/local/bin/systemctl && chmod +x /usr/local/bin/systemctl")
+    all_hosts["db1"].check_output("mkdir -p /srv/theirs && touch /srv/theirs/file && chown -R games: /srv/theirs && ln -sfn /var/lib /srv/link")
+    return all_hosts
 
 
 @pytest.fixture(scope="session")
@@ -50,4 +50,8 @@ def machines(inventory: Path) -> Machines:
 @pytest.fixture(scope="session")
 def container_of(site: Site) -> dict[str, str]:
     """Maps inventory hosts to their containers, so that tests can cut a host off its network."""
-    return {one.host: Lab(one.lab).container(one.host) for one in lab_hosts.containers() if one.address == site.addresses.get(one.host)}
+    return {
+        container.host: Lab(container.lab).container(container.host)
+        for container in lab_hosts.containers()
+        if container.address == site.addresses.get(container.host)
+    }

@@ -26,23 +26,23 @@ def run(site: Site, *cases: Case, options: Sequence[str] = ()) -> Run:
     return site.run(*options, *arguments, everywhere=everywhere, hosts=hosts, groups=groups, prefix=cases[0].prefix)
 
 
-def assert_refused(ended: Run, cases: Sequence[Case], site: Site) -> None:
-    assert ended.rc != 0
-    assert "no host has been touched" in ended.output
+def assert_refused(result: Run, cases: Sequence[Case], site: Site) -> None:
+    assert result.rc != 0
+    assert "no host has been touched" in result.output
     for case in cases:
-        assert_named(ended, case, site)
+        assert_named(result, case, site)
 
 
 def names(cases: Sequence[Case]) -> str:
     return ", ".join(case.rule for case in cases)
 
 
-def assert_named(ended: Run, case: Case, site: Site) -> None:
+def assert_named(result: Run, case: Case, site: Site) -> None:
     """Check that the message of the case's rule contains all expected words."""
-    assert_line(ended, ["[%s]" % case.rule, *(filled(word, site) for word in case.expect)])
+    assert_line(result, ["[%s]" % case.rule, *(filled(word, site) for word in case.expect)])
 
 
-def assert_line(ended: Run, words: Sequence[str]) -> None:
+def assert_line(result: Run, words: Sequence[str]) -> None:
     """Check that one line contains all words, and that the output has no traceback."""
-    assert any(all(word in line for word in words) for line in ended.output.splitlines()), "no line contains %s" % (words,)
-    assert "Traceback" not in ended.output
+    assert any(all(word in line for word in words) for line in result.output.splitlines()), "no line contains %s" % (words,)
+    assert "Traceback" not in result.output

@@ -23,12 +23,11 @@ TOUCHES = {
 
 
 def test_every_touch_is_noticed(hosts: Hosts) -> None:
-    """Breaks when the fingerprint misses a kind of change."""
     spare = {"spare": hosts["spare"]}
     before = fingerprint.take(spare)
     for command in TOUCHES:
         hosts["spare"].check_output(command)
     differences = fingerprint.differences(before, fingerprint.take(spare))
     hosts["spare"].check_output("systemctl stop etcd haproxy")
-    for command, shows in TOUCHES.items():
-        assert any(shows in difference for difference in differences), (command, differences)
+    for command, expected_text in TOUCHES.items():
+        assert any(expected_text in difference for difference in differences), (command, differences)

@@ -31,48 +31,46 @@ def small_disk(host: Any, folder: str) -> Iterator[None]:
 
 
 def test_network_faults_are_found_before_the_first_deployment(site: Site, hosts: Hosts) -> None:
-    """Breaks when a blocked port is reported as open or an open one as blocked, or when a path that drops large packets counts as working.
-    Also breaks when a port used by another process passes for the daemon's.
-    """
-    in_the_way = {
+    """Preflight reports exactly the faults: a blocked port, a path that drops large packets, and a port used by another process."""
+    blocking_rules = {
         "meta1": "INPUT --protocol tcp --dport 2380 --source %s --jump DROP" % site.addresses["meta2"],
         "meta3": "INPUT --protocol tcp --sport 2380 --source %s --match length --length 1000:65535 --jump DROP" % site.addresses["meta2"],
     }
-    with ExitStack() as again_free:
-        for host, rule in in_the_way.items():
+    with ExitStack() as cleanup:
+        for host, rule in blocking_rules.items():
             hosts[host].check_output("iptables --append " + rule)
-            again_free.callback(hosts[host].check_output, "iptables --delete " + rule)
-        again_free.enter_context(port_in_use(hosts["db1"], 5440))
-        found = site.run(path="playbooks/preflight.yml")
-    assert found.rc != 0
-    assert_line(found, ["PROBLEM  meta1: ", "2380", "from meta2", "firewall-cmd"])
-    assert_line(found, ["PROBLEM  meta2: ", "2380", "from meta3", "MTU"])
-    assert_line(found, ["79 of 81 connections work"])
-    assert_line(found, ["PROBLEM  db1: ", "port 5440", "python3"])
-    again = site.run(path="playbooks/preflight.yml")
-    assert again.rc == 0, again.output
-    assert_line(again, ["81 of 81 connections work"])
-    assert again.changed == 0
+            cleanup.callback(hosts[host].check_output, "iptables --delete " + rule)
+        cleanup.enter_context(port_in_use(hosts["db1"], 5440))
+        first_run = site.run(path="playbooks/preflight.yml")
+    assert first_run.rc != 0
+    assert_line(first_run, ["PROBLEM  meta1: ", "2380", "from meta2", "firewall-cmd"])
+    assert_line(first_run, ["PROBLEM  meta2: ", "2380", "from meta3", "MTU"])
+    assert_line(first_run, ["79 of 81 connections work"])
+    assert_line(first_run, ["PROBLEM  db1: ", "port 5440", "python3"])
+    second_run = site.run(path="playbooks/preflight.yml")
+    assert second_run.rc == 0, second_run.output
+    assert_line(second_run, ["81 of 81 connections work"])
+    assert second_run.changed == 0
 
 
 def test_a_member_on_a_half_written_directory_leaves_the_others_running(site: Site, hosts: Hosts) -> None:
-    """Breaks when a member that can't start blocks the run, gives no reason, stays enabled, or affects healthy members."""
+    """A member that can't start is reported with the reason and disabled, and doesn't block the run."""
     garbage = "/var/lib/horaemeta/etcd/member/snap"
     # The files must belong to horaemeta, or they would be refused as another user's.
     hosts["meta3"].check_output(
         "useradd --system horaemeta && mkdir -p %s && head -c 65536 /dev/urandom > %s/db && chown -R horaemeta: /var/lib/horaemeta", garbage, garbage
     )
     try:
-        ended = site.run()
+        result = site.run()
     finally:
         hosts["meta3"].check_output("rm -r /var/lib/horaemeta/etcd")
-    assert ended.rc != 0
+    assert result.rc != 0
     # The module polls, so on a busy machine it may count one more crash.
-    assert all(int(times) >= 3 for times in re.findall(r"horaemeta: .* the process died (\d+) times in", ended.output))
-    assert_line(ended, ["horaemeta", "the process died", "times in"])
-    assert_line(ended, ["failed to open database"])
-    assert_line(ended, ["no earlier generation", "stopped and disabled"])
-    assert {host: counts["failed"] for host, counts in ended.recap.items()} == {**dict.fromkeys((*MEMBERS, *NODES), 0), "meta3": 1}
+    assert all(int(times) >= 3 for times in re.findall(r"horaemeta: .* the process died (\d+) times in", result.output))
+    assert_line(result, ["horaemeta", "the process died", "times in"])
+    assert_line(result, ["failed to open database"])
+    assert_line(result, ["no earlier generation", "stopped and disabled"])
+    assert {host: counts["failed"] for host, counts in result.recap.items()} == {**dict.fromkeys((*MEMBERS, *NODES), 0), "meta3": 1}
     assert not hosts["meta3"].service("horaemeta").is_running
     assert not hosts["meta3"].service("horaemeta").is_enabled
     for member in ("meta1", "meta2"):
@@ -82,25 +80,25 @@ def test_a_member_on_a_half_written_directory_leaves_the_others_running(site: Si
 
 
 def test_a_port_in_use_is_named_with_its_holder(site: Site, hosts: Hosts) -> None:
-    """Breaks when a daemon is started although its port is in use, or when running members are restarted."""
+    """The daemon isn't started, and running members aren't restarted."""
     before = {member: process(hosts[member], "horaemeta") for member in ("meta1", "meta2")}
     with port_in_use(hosts["meta3"], 2379) as pid:
-        ended = site.run()
-    assert ended.rc != 0
-    assert_line(ended, ["connection.port", "meta3", "port 2379", "pid %d" % pid, "python3"])
+        result = site.run()
+    assert result.rc != 0
+    assert_line(result, ["connection.port", "meta3", "port 2379", "pid %d" % pid, "python3"])
     assert not hosts["meta3"].service("horaemeta").is_running
     assert {member: process(hosts[member], "horaemeta") for member in before} == before
 
 
 def test_each_full_disk_is_reported(site: Site, hosts: Hosts) -> None:
-    """Breaks when a full disk is detected only while writing, when only the first host's problem is reported, or when members are affected."""
+    """Full disks are detected before writing, and the members aren't affected."""
     with small_disk(hosts["db1"], "/opt/horaedb"), small_disk(hosts["db2"], "/var/lib/horaedb"), small_disk(hosts["db3"], "/opt/horaedb"):
-        ended = site.run()
-    assert ended.rc != 0
-    assert_line(ended, ["/opt/horaedb", "MiB free"])
-    assert_line(ended, ["/var/lib/horaedb", "MiB free"])
+        result = site.run()
+    assert result.rc != 0
+    assert_line(result, ["/opt/horaedb", "MiB free"])
+    assert_line(result, ["/var/lib/horaedb", "MiB free"])
     for node in NODES:
-        assert ended.recap[node]["failed"] == 1
+        assert result.recap[node]["failed"] == 1
         assert not hosts[node].service("horaedb").is_running
         assert hosts[node].service("horaedb-meta-proxy").is_running
     for member in MEMBERS:
@@ -108,7 +106,7 @@ def test_each_full_disk_is_reported(site: Site, hosts: Hosts) -> None:
 
 
 def test_the_deployment_succeeds_after_the_fixes(site: Site, cluster: Cluster) -> None:
-    """Breaks when a failed first deployment leaves something behind that has to be removed manually."""
+    """A failed first deployment leaves nothing behind that has to be removed manually."""
     site.deploy()
     cluster.assert_whole()
     rows = Rows(cluster, "first")

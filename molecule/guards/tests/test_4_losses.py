@@ -18,13 +18,12 @@ def processes(hosts: Hosts, unit: str, names: object) -> dict[str, Process]:
 
 
 def test_a_full_disk_stops_an_update_without_restarts(site: Site, hosts: Hosts, cluster: Cluster, machines: Machines) -> None:
-    """Breaks when other hosts are restarted although one disk is full, or when the update can't simply be reverted."""
     before = processes(hosts, "horaedb", cluster.nodes)
     with machines.full_disk("db1", "/opt/horaedb"):
-        ended = site.run(everywhere={"horaedb_settings": {"logger": {"level": "warn"}}})
-    assert ended.rc != 0
-    assert_line(ended, ["/opt/horaedb", "MiB free"])
-    assert {host: counts["failed"] for host, counts in ended.recap.items() if host in before} == {"db1": 1, "db2": 0, "db3": 0}
+        result = site.run(everywhere={"horaedb_settings": {"logger": {"level": "warn"}}})
+    assert result.rc != 0
+    assert_line(result, ["/opt/horaedb", "MiB free"])
+    assert {host: counts["failed"] for host, counts in result.recap.items() if host in before} == {"db1": 1, "db2": 0, "db3": 0}
     site.deploy()
     assert processes(hosts, "horaedb", cluster.nodes) == before
     assert site.deploy().changed == 0
@@ -32,18 +31,18 @@ def test_a_full_disk_stops_an_update_without_restarts(site: Site, hosts: Hosts, 
 
 
 def test_a_member_only_starts_with_its_own_data(site: Site, hosts: Hosts, cluster: Cluster) -> None:
-    """Breaks when etcd is started with an empty directory or with another member's data, under the name of an existing member."""
+    """etcd isn't started with an empty directory or with another member's data under the name of an existing member."""
     before = processes(hosts, "horaemeta", ("meta1", "meta2"))
     hosts["meta3"].check_output("systemctl stop horaemeta && mv /var/lib/horaemeta/etcd /var/lib/horaemeta/aside")
     try:
-        ended = site.run()
+        emptied = site.run()
         hosts["meta3"].check_output("mv /var/lib/horaemeta/aside /var/lib/horaemeta/etcd")
         change_identity(hosts["meta3"])
         swapped = site.run()
         started = hosts["meta3"].service("horaemeta").is_running
     finally:
         change_identity(hosts["meta3"])
-    assert_refused(ended, [EMPTIED_MEMBER], site)
+    assert_refused(emptied, [EMPTIED_MEMBER], site)
     assert_refused(swapped, [SWAPPED_MEMBER], site)
     assert not started
     assert processes(hosts, "horaemeta", ("meta1", "meta2")) == before
@@ -52,20 +51,20 @@ def test_a_member_only_starts_with_its_own_data(site: Site, hosts: Hosts, cluste
 
 
 def test_a_running_cluster_is_not_restored(site: Site) -> None:
-    """Breaks when a running cluster is restored, which would undo the changes since the snapshot."""
+    """A restore would undo the changes since the snapshot."""
     assert_refused(site.run("--extra-vars", "horaemeta_restore_from=meta1", path="playbooks/restore.yml"), [RESTORED_ALIVE], site)
 
 
 def test_a_part_of_a_cluster_is_not_removed(site: Site, hosts: Hosts, cluster: Cluster) -> None:
-    """Breaks when --limit removes one data node with the only copy of its tables."""
+    """--limit must not remove a data node, which has the only copy of its tables."""
     before = processes(hosts, "horaedb", cluster.nodes), processes(hosts, "horaemeta", cluster.members)
-    for limit, left in (("db1", "db2, db3, meta1, meta2, meta3"), ("horaemeta", "db1, db2, db3")):
+    for limit, remaining_hosts in (("db1", "db2, db3, meta1, meta2, meta3"), ("horaemeta", "db1, db2, db3")):
         refused = site.run("--limit", limit, path="playbooks/destroy.yml")
         assert refused.rc != 0
         assert_line(refused, ["-e horaedb_cluster_destroy=defaultCluster"])
         refused = site.run("--limit", limit, "--extra-vars", "horaedb_cluster_destroy=defaultCluster", path="playbooks/destroy.yml")
         assert refused.rc != 0
-        assert_line(refused, [left, "would keep running"])
+        assert_line(refused, [remaining_hosts, "would keep running"])
     assert (processes(hosts, "horaedb", cluster.nodes), processes(hosts, "horaemeta", cluster.members)) == before
 
 

@@ -72,12 +72,12 @@ def assert_complete(inventory: Path, cluster: Cluster, on: Callable[[str], Any],
     assert final.rc == 0, final.output
     cluster.assert_whole()
     assert half_done(on, daemons(cluster)) == []
-    again = playbook.run("site.yml", inventory, variables=variables)
-    assert (again.rc, again.changed) == (0, 0), again.output
+    second_run = playbook.run("site.yml", inventory, variables=variables)
+    assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
 
 
 def test_a_deployment_killed_at_every_task_is_completed_by_the_next_run(inventory: Path, on: Callable[[str], Any]) -> None:
-    """Breaks when remains of a killed run (a partial generation, a lock, a unit without a process) stop the next run, or count as complete."""
+    """Remains of a killed run (a partial generation, a lock, a unit without a process) neither stop the next run nor count as complete."""
     cluster = Cluster.of(inventory)
     power = Power(inventory, on, [*cluster.members, *cluster.nodes])
     killed = list(kills.at_every_task(power.start))
@@ -93,15 +93,15 @@ def rows(inventory: Path) -> Rows:
 
 
 def test_a_roll_killed_at_every_task_loses_nothing(inventory: Path, cluster: Cluster, on: Callable[[str], Any], rows: Rows) -> None:
-    """Breaks when a rolling restart depends on the run that started it, and leaves old processes or loses shards."""
+    """Another run completes the rolling restart, leaves no old process and loses no shard."""
     rows.write()
     before = cluster.assert_whole()
     old = {(host, name): process(on(host), name) for host, name in daemons(cluster)}
     killed = []
     with Reader(rows.readers()) as reader:
         for play in ("PLAY [Restart the members", "PLAY [Restart the data nodes"):
-            for where in kill_at_every_task(inventory, CHANGE, play):
-                killed.append(where)
+            for kill_point in kill_at_every_task(inventory, CHANGE, play):
+                killed.append(kill_point)
                 # The killed run may have left a module behind that has just stopped a daemon.
                 until(rows.refused, 60)
         print("killed at:\n%s" % "\n".join(killed))
@@ -118,7 +118,7 @@ def test_a_roll_killed_at_every_task_loses_nothing(inventory: Path, cluster: Clu
 def test_a_slow_restart_stays_protected_when_its_controller_dies(
     inventory: Path, cluster: Cluster, on: Callable[[str], Any], rows: Rows
 ) -> None:
-    """Breaks when a node that starts slowly loses its shards without the controller, or when the next run doesn't wait for the module on the host."""
+    """A node that starts slowly keeps its shards, and the next run waits for the module on the host."""
     rows.write()
     before = cluster.assert_whole()
     old = process(on("db1"), "horaedb")
@@ -131,8 +131,8 @@ def test_a_slow_restart_stays_protected_when_its_controller_dies(
             until(lambda: "db1 has not stopped" if on("db1").run("kill -0 %s" % old.pid).rc == 0 else None, 90, 0.2)
             return True
 
-        dead = playbook.run("site.yml", inventory, variables=change, kill_at=after_the_stop)
-        assert dead.rc == -signal.SIGKILL, dead.output
+        killed_run = playbook.run("site.yml", inventory, variables=change, kill_at=after_the_stop)
+        assert killed_run.rc == -signal.SIGKILL, killed_run.output
         died = time.monotonic()
         assert_complete(inventory, cluster, on, change)
     stopped = next(event.at for event in events(on("db1"), "horaedb", old.started) if event.what == "Stopped")

@@ -44,9 +44,9 @@ class Margin(threading.Thread):
 
     def run(self) -> None:
         while not self._stop_asking.wait(0.3):
-            listed = next((found for address in self._addresses if (found := _listed(address))), None)
-            if listed:
-                self.missing.append(sum(not _answers(urls) for urls in listed))
+            voters = next((member_urls for address in self._addresses if (member_urls := _listed(address))), None)
+            if voters:
+                self.missing.append(sum(not _answers(urls) for urls in voters))
 
     @contextmanager
     def kept(self) -> Iterator[None]:
@@ -63,7 +63,7 @@ def _listed(address: str) -> list[Sequence[str]] | None:
     """Return the client URLs of each voting member, according to the member at this address."""
     try:
         answer = post("http://%s:2379/v3/cluster/member/list" % address, {}, timeout=1)
-        return [one.get("clientURLs", []) for one in answer["members"] if not one.get("isLearner")]  # type: ignore[index]
+        return [member.get("clientURLs", []) for member in answer["members"] if not member.get("isLearner")]  # type: ignore[index]
     except (Refused, KeyError):
         return None
 
@@ -83,16 +83,16 @@ def wipe(machines: Machines, member: str) -> None:
 
 @pytest.mark.parametrize("member", ["meta1", "meta2", "meta3"])
 def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, load: Load, machines: Machines, member: str) -> None:
-    """Breaks when a second member is down while one joins, when two join at once, when other daemons are restarted, or when a row is lost."""
+    """Only one member is down or joins at a time, no other daemon is restarted, and no row is lost."""
     view, began, refused = cluster.assert_whole(), time.monotonic(), []
 
-    def another() -> None:
+    def replace_another() -> None:
         refused.append(operator.refused("replace_member", extra={"horaemeta_replace": "meta1"}, expect=("replace_member.yml", "by")))
 
     with load.phase("`replace_member.yml`, the disk of %s was lost" % member), Margin(cluster).kept():
         wipe(machines, member)
         # While the last member joins, request another replacement, which must be refused.
-        meanwhile = once("Check whether the member needs", do=another) if member == "meta3" else None
+        meanwhile = once("Check whether the member needs", do=replace_another) if member == "meta3" else None
         operator.done("replace_member", extra={"horaemeta_replace": member}, watch=meanwhile)
     assert len(refused) == (member == "meta3") and cluster.assert_whole() == view
     # A data node may crash when the leader is lost, but no data node and no other member may be stopped on purpose.
@@ -101,29 +101,29 @@ def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, l
 
 
 def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when an interrupted run leaves a member partly in the cluster, or when the same command can't continue from there."""
+    """The same command completes an interrupted run and leaves no member partly in the cluster."""
     view = cluster.assert_whole()
     # Kill a run once after each step, and twice after the step that changes the quorum. With a single member there is no proxy, and its restart
     # leaves the next run without an etcd to read the lock's owner from.
     steps = list(LEAVING)
     with load.phase("`remove_member.yml`, three members to one, killed after each step"):
-        for leaves, stay, moments in (("meta3", ["meta1", "meta2"], steps[:4]), ("meta2", ["meta1"], [steps[1], steps[5], steps[4]])):
-            remove: dict[str, Any] = {"extra": {"horaemeta_remove": leaves}, "groups": {"horaemeta": stay}}
+        for leaving_host, remaining, moments in (("meta3", ["meta1", "meta2"], steps[:4]), ("meta2", ["meta1"], [steps[1], steps[5], steps[4]])):
+            remove: dict[str, Any] = {"extra": {"horaemeta_remove": leaving_host}, "groups": {"horaemeta": remaining}}
             operator.killed("remove_member", at={moment: LEAVING[moment] for moment in moments}, **remove)
             operator.done("remove_member", **remove)
-            machines.on(leaves).check_output("systemctl disable --now horaemeta %s", KEEPER)
+            machines.on(leaving_host).check_output("systemctl disable --now horaemeta %s", KEEPER)
     # The remaining member has all rows.
     load.assert_kept()
     # While the only member is stopped, the operation lock isn't renewed.
-    elsewhere: dict[str, Any] = {"groups": {"horaemeta": ["meta1"]}, "hosts": {"meta1": {"horaemeta_peer_port": 22380}}}
-    operator.killed("move", at={"the only member is stopped": inside_procedure(machines.on("meta1"), "meta1", "copy_the_rest")}, **elsewhere)
+    new_port: dict[str, Any] = {"groups": {"horaemeta": ["meta1"]}, "hosts": {"meta1": {"horaemeta_peer_port": 22380}}}
+    operator.killed("move", at={"the only member is stopped": inside_procedure(machines.on("meta1"), "meta1", "copy_the_rest")}, **new_port)
     assert not machines.runs("meta1", "horaemeta")
-    operator.done("move", **elsewhere)
+    operator.done("move", **new_port)
     operator.done("move", groups={"horaemeta": ["meta1"]})
     with load.phase("`replace_member.yml`, one member to three, killed after each step"):
         for host, functions in JOINING.items():
-            stay = ["meta1", "meta2"][: 1 if host == "meta2" else 2]
-            join: dict[str, Any] = {"extra": {"horaemeta_replace": host}, "groups": {"horaemeta": [*stay, host]}}
+            remaining = ["meta1", "meta2"][: 1 if host == "meta2" else 2]
+            join: dict[str, Any] = {"extra": {"horaemeta_replace": host}, "groups": {"horaemeta": [*remaining, host]}}
             for function in functions:
                 operator.killed("replace_member", at={function: inside_procedure(machines.on(host), host, function)}, **join)
             if host == "meta3":
@@ -141,15 +141,15 @@ def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, 
                 operator.done("downtime", "--limit", "meta2", **down)
     assert cluster.assert_whole() == view
     # The member has joined already, as after a run that was killed at the end. It must not be replaced again.
-    again = operator.done("replace_member", extra={"horaemeta_replace": "meta3"})
-    assert again.changed == 0 and "meta3 is a healthy member" in again.output
+    second_run = operator.done("replace_member", extra={"horaemeta_replace": "meta3"})
+    assert second_run.changed == 0 and "meta3 is a healthy member" in second_run.output
 
 
 def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when a new host can't join, when a dead one still counts towards the quorum, or when data nodes keep connecting to it."""
+    """The new host joins, the dead host leaves the quorum, and the data nodes stop connecting to it."""
     view, spare = cluster.assert_whole(), machines.addresses["spare"]
     moved = replace(cluster, members={**cluster.members, "meta3": spare})
-    there: dict[str, Any] = {"hosts": {"meta3": {"ansible_host": spare}}}
+    on_spare: dict[str, Any] = {"hosts": {"meta3": {"ansible_host": spare}}}
     wider: dict[str, Any] = {"extra": {"horaemeta_replace": "spare"}, "groups": {"horaemeta": [*cluster.members, "spare"]}}
     operator.refused("replace_member", "--limit", "!meta3", extra={"horaemeta_replace": "meta3"}, expect=("horaemeta_replace=HOST", "meta1,meta2"))
     with machines.without_power("meta3"):
@@ -157,10 +157,10 @@ def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster
         operator.refused("replace_member", "--limit", "!meta3", expect=("meta3 is down", "remove_member"), **wider)
         with load.phase("`replace_member.yml`, another host in the place of a dead one"):
             with port_in_use(machines.on("spare"), 2380):
-                operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, expect=("connection.port", "port 2380"), **there)
-            operator.done("replace_member", extra={"horaemeta_replace": "meta3"}, **there)
+                operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, expect=("connection.port", "port 2380"), **on_spare)
+            operator.done("replace_member", extra={"horaemeta_replace": "meta3"}, **on_spare)
         assert moved.assert_whole() == view
-        assert operator.done("site", **there).changed == 0
+        assert operator.done("site", **on_spare).changed == 0
     # meta3 still has its old data here.
     operator.done("replace_member", extra={"horaemeta_replace": "meta3"})
     machines.on("spare").check_output("systemctl disable --now horaemeta %s", KEEPER)
@@ -168,12 +168,12 @@ def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster
 
 
 def test_three_become_five_and_three_again(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
-    """Breaks when five members don't survive the loss of two, or when a daemon isn't updated with the new list of members."""
-    view, more = cluster.assert_whole(), ["spare", "spare2"]
-    wide = replace(cluster, members={**cluster.members, **{host: machines.addresses[host] for host in more}})
+    """Five members survive the loss of two, and every daemon gets the new list of members."""
+    view, new_hosts = cluster.assert_whole(), ["spare", "spare2"]
+    wide = replace(cluster, members={**cluster.members, **{host: machines.addresses[host] for host in new_hosts}})
     five: dict[str, Any] = {"groups": {"horaemeta": list(wide.members)}}
     with load.phase("`replace_member.yml`, three members to five"):
-        operator.done("replace_member", extra={"horaemeta_replace": ",".join(more)}, **five)
+        operator.done("replace_member", extra={"horaemeta_replace": ",".join(new_hosts)}, **five)
     assert wide.assert_whole() == view
     for host in cluster.nodes:
         # HoraeDB must be restarted after its proxy, whose restart interrupts the renewal of the shard locks.
@@ -187,8 +187,8 @@ def test_three_become_five_and_three_again(operator: Operator, cluster: Cluster,
         load.assert_kept()
     assert wide.assert_whole(60) == view
     with load.phase("`remove_member.yml`, five members to three"):
-        operator.done("remove_member", extra={"horaemeta_remove": ",".join(more)})
-    for host in more:
+        operator.done("remove_member", extra={"horaemeta_remove": ",".join(new_hosts)})
+    for host in new_hosts:
         machines.on(host).check_output("systemctl disable --now horaemeta %s", KEEPER)
     assert operator.done("site").changed == 0
     assert cluster.assert_whole() == view

@@ -26,22 +26,25 @@ KILLED = {"meta1": "_same", "meta2": "take_member_out", "meta3": "copy_the_rest"
 @pytest.fixture
 def second(cluster: Cluster, machines: Machines) -> Iterator[Mapping[str, str]]:
     """A second address for two of the hosts."""
-    found = {host: "%s.%d" % (address.rpartition(".")[0], int(address.rpartition(".")[2]) + 100) for host, address in {**cluster.members, **cluster.nodes}.items()}
-    chosen = {host: found[host] for host in ("meta3", "db3")}
-    for host, address in chosen.items():
+    candidates = {
+        host: "%s.%d" % (address.rpartition(".")[0], int(address.rpartition(".")[2]) + 100)
+        for host, address in {**cluster.members, **cluster.nodes}.items()
+    }
+    addresses = {host: candidates[host] for host in ("meta3", "db3")}
+    for host, address in addresses.items():
         machines.on(host).check_output("ip address add %s/24 dev eth0", address)
-    yield chosen
-    for host, address in chosen.items():
+    yield addresses
+    for host, address in addresses.items():
         machines.on(host).check_output("ip address del %s/24 dev eth0", address)
 
 
 def test_everything_moves_and_comes_back(operator: Operator, cluster: Cluster, load: Load, machines: Machines, second: Mapping[str, str]) -> None:
-    """Breaks when a partial copy counts as complete, when a renamed node loses its shards, or when members can't find each other."""
+    """A partial copy doesn't count as complete, a renamed node keeps its shards, and the members find each other."""
     view = cluster.assert_whole()
     for host in ("meta1", "db1"):
         machines.on(host).check_output("mkdir -p %s && mount -t tmpfs -o size=2g disk %s", DISK, DISK)
         machines.on(host).check_output("useradd --system --uid %s tsdb", str(NUMBER))
-    there: dict[str, Variables] = {
+    changes: dict[str, Variables] = {
         "meta1": {"horaemeta_data_dir": DISK + "/horaemeta", "horaemeta_user": "tsdb"},
         "meta2": {"horaemeta_peer_port": 22380},
         "meta3": {"horaemeta_address": second["meta3"]},
@@ -54,10 +57,10 @@ def test_everything_moves_and_comes_back(operator: Operator, cluster: Cluster, l
     with load.phase("`move.yml`, killed once on each host"):
         killer = Sequences({host: inside_procedure(machines.on(host), host, function) for host, function in KILLED.items()})
         while killer.left:
-            assert operator.run("move", hosts=there, watch=killer.watch()).rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
-        operator.done("move", hosts=there)
+            assert operator.run("move", hosts=changes, watch=killer.watch()).rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
+        operator.done("move", hosts=changes)
     assert moved.assert_whole() == view
-    assert operator.done("site", hosts=there).changed == 0
+    assert operator.done("site", hosts=changes).changed == 0
     for host, daemon in (("meta1", "horaemeta"), ("db1", "horaedb")):
         assert machines.on(host).file("%s/%s" % (DISK, daemon)).uid == NUMBER
         # The playbook leaves this step to the operator.

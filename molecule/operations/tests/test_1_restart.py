@@ -30,7 +30,7 @@ def replaced(before: Processes, after: Processes) -> set[tuple[str, str]]:
 def test_all_six_hosts_are_restarted_one_at_a_time(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, on: Callable[[str], Any], running: Callable[[], Processes]
 ) -> None:
-    """Breaks when the leader is stopped while it leads or before the others, when two hosts are down at once or one for too long, or when a shard is lost."""
+    """The leader is the last member and stops after the leadership has moved. No host is down for too long, and no shard is lost."""
     leader = next(iter(cluster.members))
     cluster.move_leader(leader)  # the first in the inventory, so that the order isn't a coincidence
     view, before, began = cluster.assert_whole(), running(), time.monotonic()
@@ -55,12 +55,12 @@ def assert_order(cluster: Cluster, on: Callable[[str], Any], phase: Phase, leade
     if hangs.CHANCE:
         return
     members, nodes = restarts(on, cluster.members, "horaemeta", began), restarts(on, cluster.nodes, "horaedb", began)
-    assert {one.host for one in members} == set(cluster.members) and {one.host for one in nodes} == set(cluster.nodes)
+    assert {restart.host for restart in members} == set(cluster.members) and {restart.host for restart in nodes} == set(cluster.nodes)
     assert members[-1].host == leader
-    assert max(one.started for one in members) < min(one.stopping for one in nodes), "members come first"
+    assert max(restart.started for restart in members) < min(restart.stopping for restart in nodes), "members come first"
     assert_in_turn([*members, *nodes])
-    led = [at for at, who in phase.leaders if who == leader and at < members[-1].stopping]
-    assert led and any(led[-1] < at < members[-1].stopping and who for at, who in phase.leaders), (
+    leading_times = [at for at, host in phase.leaders if host == leader and at < members[-1].stopping]
+    assert leading_times and any(leading_times[-1] < at < members[-1].stopping and host for at, host in phase.leaders), (
         "the leader was stopped before its leadership was seen elsewhere"
     )
 
@@ -68,7 +68,7 @@ def assert_order(cluster: Cluster, on: Callable[[str], Any], phase: Phase, leade
 def test_two_hosts_are_restarted_and_no_other(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, running: Callable[[], Processes], tmp_path: Path
 ) -> None:
-    """Breaks when hosts outside --limit are restarted, when a single host can't be restarted safely, or when hooks run at the wrong time."""
+    """Only the hosts in --limit are restarted, and the hooks run before and after each restart."""
     view, before = cluster.assert_whole(), running()
     hooks = {hook: str(tmp_path / hook) for hook in ("before_host", "after_host")}
     for hook, path in hooks.items():
@@ -79,8 +79,8 @@ def test_two_hosts_are_restarted_and_no_other(
     assert restarted.output.count("Pausing for 1 seconds") == 1, "between the two, and not before the first"
     after = running()
     for host, unit in UNITS.items():
-        seen = [int(machines.on(host).file("/run/" + hook).content_string) for hook in hooks]
-        assert seen[0] == before[host, unit].pid != seen[1] == after[host, unit].pid
+        pids = [int(machines.on(host).file("/run/" + hook).content_string) for hook in hooks]
+        assert pids[0] == before[host, unit].pid != pids[1] == after[host, unit].pid
     assert replaced(before, after) == {("db2", "horaedb"), *([] if hangs.CHANCE else [("meta2", "horaemeta")])}
     phase.assert_one_at_a_time(LONGEST_OUTAGE)
     assert cluster.assert_whole() == view
@@ -89,7 +89,7 @@ def test_two_hosts_are_restarted_and_no_other(
 def test_a_hook_that_fails_stops_before_its_host(
     operator: Operator, cluster: Cluster, machines: Machines, running: Callable[[], Processes], tmp_path: Path
 ) -> None:
-    """Breaks when a host is restarted although the operator's hook has failed, or when the failure hook doesn't run."""
+    """The host isn't restarted, and the failure hook runs."""
     before, drain, page = running(), tmp_path / "drain.yml", tmp_path / "page.yml"
     drain.write_text("- ansible.builtin.fail: {msg: still in use}\n")
     page.write_text("- ansible.builtin.copy: {content: '{{ horaedb_cluster_failure }}', dest: /run/paged, mode: '0600'}\n")
@@ -103,7 +103,6 @@ def test_a_hook_that_fails_stops_before_its_host(
 def test_neither_a_restart_nor_a_downtime_applies_anything(
     operator: Operator, cluster: Cluster, keys: Keys, running: Callable[[], Processes]
 ) -> None:
-    """Breaks when a restart or a downtime applies a configuration that was changed but not deployed."""
     view, before = cluster.assert_whole(), running()
     operator.refused("restart", expect=("differs from the inventory", "HoraeDB", "configuration"), **CHANGE)
     begin = {"horaedb_downtime": "begin"}
@@ -121,7 +120,7 @@ def test_neither_a_restart_nor_a_downtime_applies_anything(
 def test_nothing_is_restarted_while_something_is_missing(
     operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, running: Callable[[], Processes], host: str, unit: str, play: str, expect: str
 ) -> None:
-    """Breaks when a restart doesn't check the rest of the cluster first, and costs the quorum or stops a second node."""
+    """A restart checks the rest of the cluster first, so that it neither costs the quorum nor stops a second node."""
     view, before = cluster.assert_whole(), running()
     with contextlib.ExitStack() as meanwhile:
         # A daemon that is down earlier is refused for another reason.

@@ -23,7 +23,7 @@ RESTART = "TASK [horaedb.cluster.horaedb : Restart the data node]"
 
 
 def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
-    """Breaks when other controllers ignore the lock, when it can't be broken, or when it can be broken with the ID of another lock."""
+    """Other controllers respect the lock, and only its own ID breaks it."""
     before = running()
     keys.put_lock(FOREIGN, 300)
     expect = ("mallory", "elsewhere.example.com", "upgrade.yml", "2026-11-24T03:00:00Z", "horaedb_cluster_break_lock=0123456789ab")
@@ -41,8 +41,8 @@ def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operato
 def test_no_ended_run_blocks_the_next_run(
     operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, ended_by: str
 ) -> None:
-    """Breaks when a lock remains after its run, or when the journal shows the run as still active: fail.yml can't run in these cases.
-    Also breaks when two playbooks change a cluster at once, or when the refusal doesn't name the lock's owner.
+    """The lock and the journal's active entry end with their run, although fail.yml can't run in these cases.
+    A second playbook is refused during a run, and the refusal names the lock's owner.
     """
     host, ids = machines.on("db1"), []
     second: list[Run] = []
@@ -73,10 +73,10 @@ def test_no_ended_run_blocks_the_next_run(
 
     try:
         # After Ctrl-C, Ansible itself may end with a traceback.
-        ended = operator.run(*restart, watch=watch)
+        ended_run = operator.run(*restart, watch=watch)
     finally:
         host.check_output("systemctl start ssh")
-    assert ids and ended.rc != 0, ended.output
+    assert ids and ended_run.rc != 0, ended_run.output
     operator.done(*restart, watch=once(RESTART, do=interfere) if ended_by == "Ctrl-C" else None)
     assert len(second) == (ended_by == "Ctrl-C"), "the run ended too early"
     assert keys.lock() is None and keys.downtimes() == {}
@@ -85,7 +85,6 @@ def test_no_ended_run_blocks_the_next_run(
 
 
 def test_check_mode_takes_no_lock_and_leaves_no_entry(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
-    """Breaks when a dry run blocks other runs, or is recorded in the journal."""
     before, journal = running(), keys.journal()
     locks: list[Any] = []
     operator.done("restart", "--check", watch=lambda line: bool(line.startswith("TASK [") and locks.append(keys.lock())))
@@ -95,7 +94,6 @@ def test_check_mode_takes_no_lock_and_leaves_no_entry(operator: Operator, keys: 
 
 
 def test_status_shows_the_journal(operator: Operator, cluster: Cluster, keys: Keys) -> None:
-    """Breaks when status.yml doesn't show the journal, or reports a failed run as successful."""
     output = operator.done("status").output
     assert "journal:" in output
     for entry in keys.journal()[-3:]:
@@ -104,15 +102,13 @@ def test_status_shows_the_journal(operator: Operator, cluster: Cluster, keys: Ke
         assert operation["who"] in line and operation["controller"] in line
         assert {"ok": " ok", "failed": "FAILED"}.get(entry["result"], entry["result"]) in line
     assert "mallory" not in output
-    made = operator.done("status", extra={"horaedb_cluster_status_format": "json"}).output
-    document = json.loads(made[made.index("{\n") : made.rindex("}\n", 0, made.index("PLAY RECAP")) + 1])
+    json_output = operator.done("status", extra={"horaedb_cluster_status_format": "json"}).output
+    document = json.loads(json_output[json_output.index("{\n") : json_output.rindex("}\n", 0, json_output.index("PLAY RECAP")) + 1])
     assert {node["host"] for node in document["nodes"] if node["service"]["active"] and node["disk"]["free_bytes"]} == set(cluster.nodes)
 
 
 def test_a_dead_host_is_reported_and_can_be_excluded(operator: Operator, cluster: Cluster, machines: Machines) -> None:
-    """Breaks when status.yml shows nothing because the host through which it reads the cluster is dead.
-    Also breaks when no other playbook works until that host is replaced.
-    """
+    """status.yml works although the host through which it reads the cluster is dead, and site.yml works without that host."""
     with machines.without_power("meta1"):
         run = operator.run("status")
         operator.done("site", "--limit", "!meta1")

@@ -26,7 +26,7 @@ LONGEST_REBOOT = 40.0
 def test_a_node_is_away_for_longer_than_horaemeta_waits(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines, running: Callable[[], Processes], away: float
 ) -> None:
-    """Breaks when the leadership isn't moved after the stop, when a second node can be stopped too, or when the end doesn't wait for the shards."""
+    """The leadership moves after the stop, no second node can be stopped, and the end waits for the shards."""
     view, before = cluster.assert_whole(), running()
     # The keepers would hide a step that the playbook omits.
     with load.phase("`downtime.yml`, db1 away for %g s" % away), machines.stopped(KEEPER, *cluster.members):
@@ -50,7 +50,7 @@ def test_a_node_is_away_for_longer_than_horaemeta_waits(
         assert cluster.view() == view
         run = operator.done("downtime", "--limit", "db1", extra=END)
     assert machines.on("db1").service("horaedb").is_enabled
-    seconds = [float(found) for found in re.findall(r"out of service for (\d+) s", run.output)]
+    seconds = [float(digits) for digits in re.findall(r"out of service for (\d+) s", run.output)]
     assert seconds and away - 2 <= seconds[0] <= away + 120, run.output
     after = running()
     assert {place for place in before if after[place].pid != before[place].pid and place[1] not in (KEEPER, hangs.CHANCE and "horaemeta")} == {("db1", "horaedb")}
@@ -60,24 +60,24 @@ def test_a_node_is_away_for_longer_than_horaemeta_waits(
 def test_a_node_waits_for_a_missing_member_and_survives_a_dead_controller(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, keys: Keys
 ) -> None:
-    """Breaks when a node is stopped although the leadership may have no successor, or when the command runs while the node is up."""
-    view, seen = cluster.assert_whole(), "/root/seen-by-the-command"
-    command = {"horaedb_downtime_command": "systemctl is-active horaedb > %s || :" % seen}
+    """The node isn't stopped while the leadership may have no successor, and the command runs only while the node is down."""
+    view, state_file = cluster.assert_whole(), "/root/seen-by-the-command"
+    command = {"horaedb_downtime_command": "systemctl is-active horaedb > %s || :" % state_file}
     with machines.stopped("horaemeta", "meta2"):
-        dead = operator.run("downtime", "--limit", "db2", extra=command, watch=lambda line: GATE in line, kill_after=8)
-        assert dead.rc == -signal.SIGKILL and GATE in dead.output.splitlines()[-1]
+        killed_run = operator.run("downtime", "--limit", "db2", extra=command, watch=lambda line: GATE in line, kill_after=8)
+        assert killed_run.rc == -signal.SIGKILL and GATE in killed_run.output.splitlines()[-1]
         assert machines.runs("db2", "horaedb")
     assert keys.lock() is not None and keys.downtimes() == {}
     until(cluster.problem, 30)
     with load.phase("`downtime.yml` with a command, db2"):
         operator.done("downtime", "--limit", "db2", extra=command)
-    assert machines.on("db2").file(seen).content_string.strip() in ("inactive", "failed")
-    assert [host for host in (*cluster.members, *cluster.nodes) if machines.on(host).file(seen).exists] == ["db2"]
+    assert machines.on("db2").file(state_file).content_string.strip() in ("inactive", "failed")
+    assert [host for host in (*cluster.members, *cluster.nodes) if machines.on(host).file(state_file).exists] == ["db2"]
     assert cluster.assert_whole() == view
 
 
 def test_a_node_returns_despite_other_failures(operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
-    """Breaks when a downtime can't be ended because a second node has failed, while every playbook that could repair it waits for the end."""
+    """A downtime can be ended although a second node has failed, because every playbook that could repair it waits for the end."""
     view = cluster.assert_whole()
     with load.phase("`downtime.yml` with another node dead at its end, then `site.yml`"):
         operator.done("downtime", "--limit", "db1", extra=BEGIN)
@@ -94,7 +94,7 @@ def test_a_node_returns_despite_other_failures(operator: Operator, cluster: Clus
 def test_shards_that_were_forgotten_meanwhile_are_put_back_at_the_end(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines
 ) -> None:
-    """Breaks when the end of a downtime waits for a repair, and the repair waits for the end."""
+    """The end of a downtime must not wait for a repair, because the repair waits for the end."""
     view = cluster.assert_whole()
     with load.phase("`downtime.yml`, and the node's shards are forgotten meanwhile"), machines.stopped(KEEPER, *cluster.members):
         operator.done("downtime", "--limit", "db1", extra=BEGIN)
@@ -103,7 +103,7 @@ def test_shards_that_were_forgotten_meanwhile_are_put_back_at_the_end(
         until(lambda: no_shards(cluster, "db1"), 30)
         machines.kill("db1", "horaedb")
         try:
-            until(lambda: "not forgotten" if {s for s, host in view.items() if host == "db1"} & set(keys.view()) else None, 25)
+            until(lambda: "not forgotten" if {shard for shard, host in view.items() if host == "db1"} & set(keys.view()) else None, 25)
         finally:
             machines.on("db1").check_output("rm -r /run/systemd/system/horaedb.service.d && systemctl daemon-reload")
         operator.done("downtime", "--limit", "db1", extra=END)
@@ -118,7 +118,7 @@ def no_shards(cluster: Cluster, host: str) -> str | None:
 
 
 def test_wrong_downtime_options_are_refused(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
-    """Breaks when a run without a data node succeeds, so that the operator assumes that the member can be stopped."""
+    """A run without a data node must fail, or the operator would assume that the member can be stopped."""
     before = running()
     operator.refused("downtime", "--limit", "meta1", extra=BEGIN, expect=("horaedb_downtime=begin or end",))
     operator.refused("downtime", "--limit", "db1", extra={"horaedb_downtime_reboot": True, "horaedb_downtime_timeout": "10m"}, expect=("number of seconds",))
@@ -128,7 +128,7 @@ def test_wrong_downtime_options_are_refused(operator: Operator, keys: Keys, runn
 def test_the_whole_cluster_is_rebooted_host_by_host(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines, running: Callable[[], Processes]
 ) -> None:
-    """Breaks when two hosts are down at once, when a data node's shards aren't protected during the reboot, or when a daemon doesn't start at boot."""
+    """One host is down at a time, shards stay protected during the reboot, and every daemon starts at boot."""
     view, hosts = cluster.assert_whole(), [*cluster.members, *cluster.nodes]
     before = {host: machines.boot_id(host) for host in hosts}
     with load.phase("`downtime.yml` with a reboot, all six hosts") as phase:

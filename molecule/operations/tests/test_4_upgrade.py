@@ -59,9 +59,9 @@ def crashes(tmp_path: Path) -> str:
 
 def assert_run(on: Callable[[str], Any], hosts: Iterable[str], daemon: str, release: Release) -> None:
     """Check that the hosts run exactly the binaries of this release."""
-    wanted = programs.digest(release.programs[daemon + "-server"])
-    found = {host: programs.running(on(host), daemon) for host in hosts}
-    assert found == dict.fromkeys(found, wanted)
+    expected_digest = programs.digest(release.programs[daemon + "-server"])
+    digests = {host: programs.running(on(host), daemon) for host in hosts}
+    assert digests == dict.fromkeys(digests, expected_digest)
 
 
 def replaced(before: Processes, after: Processes, units: Iterable[str] = ("horaemeta", "horaedb")) -> set[str]:
@@ -71,7 +71,7 @@ def replaced(before: Processes, after: Processes, units: Iterable[str] = ("horae
 def test_another_version_reaches_every_host(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, on: Callable[[str], Any], given: Release, second: Release
 ) -> None:
-    """Breaks when a binary is staged but not started, when two hosts are down at once, or when the journal lacks the old or the new version."""
+    """The new binaries are started one host at a time, and the journal has the old and the new version."""
     view, began = cluster.assert_whole(), time.monotonic()
     with load.phase("`upgrade.yml`, all six hosts") as phase:
         operator.done("upgrade", **second.variables)
@@ -92,7 +92,7 @@ def test_another_version_reaches_every_host(
 def test_a_downgrade_needs_consent(
     operator: Operator, running: Callable[[], Processes], given: Release, second: Release
 ) -> None:
-    """Breaks when a wrong path in the inventory downgrades the cluster."""
+    """A wrong path in the inventory must not downgrade the cluster."""
     before = running()
     operator.refused("upgrade", expect=(given.number, second.number, "horaedb_cluster_allow_downgrade"), **given.variables)
     assert running() == before
@@ -109,7 +109,7 @@ def test_a_crashing_binary_is_rolled_back_and_stops_the_upgrade(
     third: Release,
     crashes: str,
 ) -> None:
-    """Breaks when the failed host stays without its daemon, when a second host gets the broken binary, or when the next run starts over."""
+    """The failed host gets its daemon back, no second host gets the broken binary, and the next run continues from there."""
     view, before = cluster.assert_whole(), running()
     with load.phase("`upgrade.yml` to a data node that crashes, put back"):
         operator.refused(

@@ -26,19 +26,19 @@ def unprotected(cluster: Cluster, machines: Machines) -> Iterator[None]:
 
 
 def forgotten(cluster: Cluster, lost: set[int]) -> str | None:
-    still = lost & set(cluster.view())
-    return "the view still has shards %s" % sorted(still) if still else None
+    mapped_shards = lost & set(cluster.view())
+    return "the view still has shards %s" % sorted(mapped_shards) if mapped_shards else None
 
 
 def short_locks(keys: Keys, shards: set[int]) -> str | None:
-    left = {shard: seconds for shard, seconds in keys.shard_locks().items() if shard in shards}
-    return None if set(left) == shards and min(left.values()) >= FROZEN else "the locks live for %s" % left
+    seconds_left = {shard: seconds for shard, seconds in keys.shard_locks().items() if shard in shards}
+    return None if set(seconds_left) == shards and min(seconds_left.values()) >= FROZEN else "the locks live for %s" % seconds_left
 
 
 def test_forgotten_shards_of_a_node_that_still_serves_them_are_put_back(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines, unprotected: None  # noqa: ARG001
 ) -> None:
-    """Breaks when the repair assumes that the shard map follows a node that reports no change, when a dry run repairs, or when a repair deploys."""
+    """The repair works although the node reports no change. A dry run repairs nothing, and a repair deploys nothing."""
     view, places = cluster.assert_whole(), daemons(cluster)
     lost = {shard for shard, host in view.items() if host == "db3"}
     # A process first renews its locks after three quarters of their 30 s. If it is frozen shortly before they expire, it panics and serves nothing.
@@ -66,7 +66,7 @@ def test_forgotten_shards_of_a_node_that_still_serves_them_are_put_back(
 def test_all_forgotten_shards_are_put_back(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, unprotected: None  # noqa: ARG001
 ) -> None:
-    """Breaks when the repair needs a healthy node, or assigns a shard to a node without its data."""
+    """The repair needs no healthy node, and assigns each shard to the node with its data."""
     view = cluster.assert_whole()
     with load.phase("`repair.yml`, all eight shards"):
         with machines.stopped("horaedb", *cluster.nodes):

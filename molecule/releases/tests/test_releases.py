@@ -29,7 +29,7 @@ PLAYBOOKS = {"0.4.0": ("site.yml", "playbooks/restart.yml", "playbooks/backup.ym
 
 
 def test_clusters_of_earlier_releases_are_operated_as_they_are(inventory: Path, tmp_path: Path) -> None:
-    """Breaks when a variable, an input or a file on the hosts of an earlier release isn't supported any more."""
+    """The variables, inputs and files on the hosts of each earlier release are still supported."""
     with ThreadPoolExecutor() as pool:
         for release in [pool.submit(operate, version, inventory, tmp_path / version) for version in releases.COMMITS]:
             release.result()
@@ -62,5 +62,5 @@ def operate(version: str, inventory: Path, folder: Path) -> None:
 
 def groups(host: str, inventory: Path) -> dict[str, object]:
     """Put this host into both groups, with only the variables that Ansible needs to reach it."""
-    known = {name: value for name, value in hostvars(inventory)[host].items() if name.startswith("ansible_") or name.endswith("_private_users")}
-    return {group: {"hosts": {host: known}} for group in ("horaemeta", "horaedb")}
+    host_vars = {name: value for name, value in hostvars(inventory)[host].items() if name.startswith("ansible_") or name.endswith("_private_users")}
+    return {group: {"hosts": {host: host_vars}} for group in ("horaemeta", "horaedb")}

@@ -80,7 +80,7 @@ class Repository:
 
     def run(self, name: str, variables: Mapping[str, object] | None = None, *arguments: str) -> playbook.Run:
         inventory = self.folder / "hosts.json"
-        return playbook.run(name, inventory, *arguments, variables=variables, environment=_surroundings(self.folder), cwd=self.folder)
+        return playbook.run(name, inventory, *arguments, variables=variables, environment=_ansible_env(self.folder), cwd=self.folder)
 
 
 @pytest.fixture(scope="session")
@@ -101,29 +101,29 @@ def repository(inventory: pathlib.Path, tmp_path_factory: pytest.TempPathFactory
     return Repository(folder, archive)
 
 
-def _surroundings(folder: pathlib.Path) -> dict[str, str]:
+def _ansible_env(folder: pathlib.Path) -> dict[str, str]:
     """Return environment variables that select Ansible's defaults, regardless of the machine and the checkout."""
     return {"ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(folder / "collections")}
 
 
 def _galaxy(folder: pathlib.Path, *arguments: str) -> None:
-    surroundings = dict(os.environ, **_surroundings(folder))
+    process_env = dict(os.environ, **_ansible_env(folder))
     command = ["ansible-galaxy", "collection", *arguments]
-    done = subprocess.run(command, cwd=folder, env=surroundings, capture_output=True, text=True, timeout=120)
-    assert done.returncode == 0, done.stdout + done.stderr
+    result = subprocess.run(command, cwd=folder, env=process_env, capture_output=True, text=True, timeout=120)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def _hosts(inventory: pathlib.Path) -> dict[str, object]:
     """Return the project's inventory: how to reach the hosts, and its own groups."""
-    listed = subprocess.run(["ansible-inventory", "-i", str(inventory), "--list"], check=True, capture_output=True, text=True, timeout=60)
-    hostvars = json.loads(listed.stdout)["_meta"]["hostvars"]
+    result = subprocess.run(["ansible-inventory", "-i", str(inventory), "--list"], check=True, capture_output=True, text=True, timeout=60)
+    hostvars = json.loads(result.stdout)["_meta"]["hostvars"]
 
-    def group(start: str) -> dict[str, object]:
-        kept = {
+    def group(prefix: str) -> dict[str, object]:
+        hosts = {
             host: {name: value for name, value in values.items() if name.startswith("ansible_")}
             for host, values in hostvars.items()
-            if host.startswith(start)
+            if host.startswith(prefix)
         }
-        return {"hosts": kept}
+        return {"hosts": hosts}
 
     return {"tsdb_meta": group("keeper"), "tsdb_data": group("store")}

@@ -26,7 +26,7 @@ def theirs(repository: Any) -> Cluster:
 
 
 def test_the_archive_holds_what_operators_use_and_nothing_else(repository: Any) -> None:
-    """Breaks when build_ignore in galaxy.yml lacks a folder for developers, or excludes a folder that operators need."""
+    """build_ignore in galaxy.yml excludes every folder for developers, and none that operators need."""
     with tarfile.open(repository.archive) as archive:
         members = archive.getmembers()
     tops = {member.name.split("/")[0] for member in members}
@@ -59,7 +59,7 @@ def test_the_archive_holds_what_operators_use_and_nothing_else(repository: Any) 
 
 
 def test_the_guard_is_a_module_for_their_own_playbooks(repository: Any, theirs: Cluster) -> None:
-    """Breaks when topology_check uses our group names instead of the given hosts, or needs a connection to them."""
+    """topology_check uses the given hosts instead of our group names, and needs no connection to them."""
     run = repository.run("check.yml", {"horaemeta_default_cluster_node_count": 1})
     assert run.rc == 0, run.output
     topology = json.loads((repository.folder / "topology.json").read_text())
@@ -78,19 +78,18 @@ def fresh(on: Callable[[str], Any]) -> fingerprint.Fingerprint:
 @pytest.mark.usefixtures("fresh")
 @pytest.mark.parametrize("role", ["horaemeta", "meta_proxy", "horaedb"])
 def test_a_role_alone_refuses_a_wrong_node_count(repository: Any, role: str) -> None:
-    """Breaks when a role relies on checks in site.yml, which results in a node without shards, or in a cluster without any."""
+    """A role must not rely on the checks in site.yml: a node or the whole cluster would get no shards."""
     run = repository.run("role.yml", {"role": role, "horaemeta_default_cluster_node_count": 3})
     assert run.rc != 0, run.output
     assert "count.static" in run.output and "horaemeta_default_cluster_node_count to 2" in run.output, run.output
 
 
 def test_refused_runs_have_changed_nothing(on: Callable[[str], Any], fresh: fingerprint.Fingerprint) -> None:
-    """Breaks when a role changes a host before its check."""
     assert fingerprint.differences(fresh, fingerprint.take({host: on(host) for host in DAEMONS})) == []
 
 
 def test_their_playbook_deploys_within_the_budget(repository: Any, theirs: Cluster) -> None:
-    """Breaks when a role needs site.yml, our ansible.cfg or our group names, or runs more than three modules per host and daemon."""
+    """The roles need neither site.yml, our ansible.cfg nor our group names, and run at most three modules per host and daemon."""
     run = repository.run("deploy.yml")
     assert run.rc == 0, run.output
     daemons = Counter({host: count for (host, module), count in run.executions.items() if module == "horaedb.cluster.daemon"})
@@ -106,13 +105,12 @@ def test_their_playbook_deploys_within_the_budget(repository: Any, theirs: Clust
 
 
 def test_their_playbook_again_changes_nothing(repository: Any) -> None:
-    """Breaks when a role alone isn't idempotent."""
     run = repository.run("deploy.yml")
     assert (run.rc, run.changed) == (0, 0), run.output
 
 
 def test_site_from_the_installed_collection_finds_nothing_to_do(repository: Any, theirs: Cluster, on: Callable[[str], Any]) -> None:
-    """Breaks when the roles alone deploy another cluster than site.yml, or when site.yml can't be run by its collection name."""
+    """site.yml runs by its collection name, and deploys the same cluster as the roles alone."""
     before = {(host, name): process(on(host), name) for host, names in DAEMONS.items() for name in names}
     with pytest.raises(KeyError):
         theirs.record()
@@ -122,5 +120,5 @@ def test_site_from_the_installed_collection_finds_nothing_to_do(repository: Any,
     assert run.changed == 1, "only the record is new:\n" + run.output
     assert {key: process(on(key[0]), key[1]) for key in before} == before
     theirs.assert_whole()
-    again = repository.run(*site)
-    assert (again.rc, again.changed) == (0, 0), again.output
+    second_run = repository.run(*site)
+    assert (second_run.rc, second_run.changed) == (0, 0), second_run.output

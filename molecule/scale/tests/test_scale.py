@@ -23,7 +23,7 @@ OUT = 60
 
 
 def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storage, cluster: Cluster, inventory: Path, on) -> None:
-    """Breaks when a new node gets no shard, when a node is removed with shards on it, or when a row is lost.
+    """The new node gets shards and has none when it is removed, and no row is lost.
     Rows are lost if a shard returns to a process that gave it away: plugins/module_utils/health/moved_shards.py.
     """
     deployed = operator.run()
@@ -34,28 +34,28 @@ def test_a_fourth_node_takes_part_and_leaves(operator: Operator, storage: Storag
     load = Load(cluster, Figures(ROOT / "build" / "figures", "scale", daemons_of(cluster)))
     four = {"horaedb": [*cluster.nodes, "db4"]}
     wider = replace(cluster, nodes={**cluster.nodes, "db4": hostvars(inventory)["db4"]["ansible_host"]})
-    with load.phase("`site.yml`, a fourth data node") as joins:
+    with load.phase("`site.yml`, a fourth data node") as join_phase:
         joined = operator.run(groups=four)
         assert joined.rc == 0, joined.output
         assert wider.problem() is None and "db4" in wider.view().values()
-    with load.phase("`remove_node.yml`, the fourth data node, killed twice") as leaves:
+    with load.phase("`remove_node.yml`, the fourth data node, killed twice") as leave_phase:
         stopped = inside_procedure(on("db4"), "db4", "stopped")
         killer = Sequences({"stopped, with its shard locks": stopped, "half removed": ["TASK [Remove the proxy]"]})
         while killer.left:
-            dead = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml", watch=killer.watch())
-            assert dead.rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
-        left = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml")
-        assert left.rc == 0, left.output
+            killed_run = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml", watch=killer.watch())
+            assert killed_run.rc == -signal.SIGKILL, "the run wasn't killed at %s" % list(killer.left)
+        removal = operator.run("--limit", "db4", groups=four, path="playbooks/remove_node.yml")
+        assert removal.rc == 0, removal.output
         # At the end of the run, the other nodes must have its shards.
         assert cluster.problem() is None
-    assert max(joins.longest(), leaves.longest()) < OUT
+    assert max(join_phase.longest(), leave_phase.longest()) < OUT
     load.assert_kept()
-    again = operator.run()
-    assert again.rc == 0, again.output
+    final_run = operator.run()
+    assert final_run.rc == 0, final_run.output
 
 
 def test_a_former_owner_is_restarted_before_its_shard_returns(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
-    """Breaks when a shard may return to the process that gave it away, or when a data node is restarted for this more than once."""
+    """A shard must not return to the process that gave it away. The data node is restarted only once for this."""
     # This changes nothing after the previous test.
     deployed = operator.run()
     assert deployed.rc == 0, deployed.output

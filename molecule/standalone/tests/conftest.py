@@ -22,8 +22,8 @@ OPERATOR = {
 @pytest.fixture(scope="session")
 def apart(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A separate inventory for the two bare hosts."""
-    listed = subprocess.run(["ansible-inventory", "-i", str(inventory), "--list"], check=True, capture_output=True, text=True, timeout=60)
-    hostvars = json.loads(listed.stdout)["_meta"]["hostvars"]
+    result = subprocess.run(["ansible-inventory", "-i", str(inventory), "--list"], check=True, capture_output=True, text=True, timeout=60)
+    hostvars = json.loads(result.stdout)["_meta"]["hostvars"]
     groups = {"horaemeta": "meta", "horaedb": "data"}
     path = tmp_path_factory.mktemp("apart") / "hosts.json"
     path.write_text(json.dumps({group: {"hosts": {host: dict(hostvars[host], **OPERATOR)}} for group, host in groups.items()}))

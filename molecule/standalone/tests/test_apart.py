@@ -33,7 +33,6 @@ def rows(pair: Cluster) -> Rows:
 
 
 def test_check_mode_on_fresh_hosts_changes_nothing(apart: Path, hosts: dict[str, Any], fresh: fingerprint.Fingerprint) -> None:
-    """Breaks when a task fails or changes something in check mode because nothing is installed yet."""
     run = playbook.run("site.yml", apart, "--check", "--diff")
     assert run.rc == 0, run.output
     assert run.changed, "check mode foresees no change on fresh hosts:\n" + run.output
@@ -41,7 +40,7 @@ def test_check_mode_on_fresh_hosts_changes_nothing(apart: Path, hosts: dict[str,
 
 
 def test_a_user_with_sudo_deploys_within_the_budget(apart: Path, pair: Cluster) -> None:
-    """Breaks when a task needs a root login, loses the password, prints a secret, or when a host runs more modules than necessary."""
+    """No task needs a root login, loses the password or prints a secret, and no host runs more modules than necessary."""
     run = playbook.run("site.yml", apart, "-vvv", "--diff")
     assert run.rc == 0, run.output
     assert "HORAE_TEST_PASSWORD" in run.output and "key_secret" in run.output, "no diff of the files with secrets"
@@ -60,7 +59,7 @@ def test_a_user_with_sudo_deploys_within_the_budget(apart: Path, pair: Cluster) 
 
 
 def test_a_second_run_changes_nothing(apart: Path) -> None:
-    """Breaks when a second run changes something, or runs a module although a shell command has found no change."""
+    """A second run also executes no module for a daemon if a shell command has found no change."""
     run = playbook.run("site.yml", apart)
     assert (run.rc, run.changed) == (0, 0), run.output
     assert run.on("data") == 0, run.executions
@@ -70,7 +69,7 @@ def test_a_second_run_changes_nothing(apart: Path) -> None:
 def test_a_rolled_data_node_keeps_its_shards_however_long_its_start_takes(
     apart: Path, pair: Cluster, rows: Rows, on: Callable[[str], Any]
 ) -> None:
-    """Breaks when the only member isn't restarted after the data node's stop and forgets its shards, or when the node is stopped within 30 s of its start."""
+    """The only member is restarted after the data node's stop, and the node isn't stopped within 30 s of its start."""
     rows.write()
     before = pair.assert_whole()
     old = {"data": process(on("data"), "horaedb"), "meta": process(on("meta"), "horaemeta")}
@@ -104,8 +103,8 @@ def test_without_the_procedure_the_shards_would_have_been_lost(pair: Cluster, on
         time.sleep(1)
 
 
-def _read(what: Callable[[], object]) -> object:
+def _read(request: Callable[[], object]) -> object:
     try:
-        return what()
+        return request()
     except Refused:
         return None

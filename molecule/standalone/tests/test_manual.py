@@ -19,14 +19,14 @@ ON_HOSTS = [block for block in manual.blocks("sh") if re.match(r"curl (?!.*https
 
 @pytest.mark.parametrize("block", ON_HOSTS, ids=str)
 def test_a_command_succeeds(block: manual.Block, cluster: Cluster, on: Callable[[str], Any]) -> None:
-    """Breaks when a URL, a statement or an option in the docs is wrong."""
+    """The URLs, statements and options in the docs are correct."""
     assert on("one").check_output("sh -ec %s", block.at(cluster.nodes["one"]).replace("curl ", "curl --silent --show-error --fail "))
     cluster.assert_whole()
 
 
 def test_the_inventory_plugin_finds_the_hosts(cluster: Cluster, tmp_path: Path) -> None:
-    """Breaks when the example's file name or options are wrong."""
+    """The example's file name and options are correct."""
     [block] = [block for block in manual.blocks("yaml") if block.text.startswith("plugin:")]
     (tmp_path / block.file).write_text(block.at(cluster.nodes["one"]))
-    listed = subprocess.run(["ansible-inventory", "-i", tmp_path / block.file, "--list"], check=True, capture_output=True, text=True, timeout=60)
-    assert all(json.loads(listed.stdout)[group]["hosts"] for group in ("horaemeta", "horaedb"))
+    result = subprocess.run(["ansible-inventory", "-i", tmp_path / block.file, "--list"], check=True, capture_output=True, text=True, timeout=60)
+    assert all(json.loads(result.stdout)[group]["hosts"] for group in ("horaemeta", "horaedb"))

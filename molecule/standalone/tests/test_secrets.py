@@ -17,13 +17,13 @@ from tests.support.playbook import ROOT
 
 @pytest.mark.parametrize(("host", "daemon"), [("one", "horaedb"), ("one", "horaemeta"), ("data", "horaedb"), ("meta", "horaemeta")])
 def test_only_root_and_the_service_can_read_it_on_the_host(on: Callable[[str], Any], host: str, daemon: str) -> None:
-    """Breaks when other users can read a secret in a file, a process argument, the journal, or the environment of another process."""
+    """Covers files, process arguments, the journal and the environments of processes."""
     assert any(path.startswith("/opt/%s/" % daemon) for path in canary.holders(on(host))), "nothing was planted, so this proves nothing"
     assert canary.leaks_on(on(host)) == []
 
 
 def test_a_diff_shows_neither_the_old_secret_nor_the_new_one(inventory: Path, on: Callable[[str], Any]) -> None:
-    """Breaks when a diff shows a secret, or when the comparison leaves one on the host."""
+    """The comparison also leaves no secret on the host."""
     run = playbook.run("site.yml", inventory, "-vvv", "--diff", "--check", variables=canary.CHANGED)
     assert run.rc == 0, run.output
     assert "HORAE_TEST_PASSWORD" in run.output and "key_secret" in run.output, "no diff of the files with secrets"
@@ -32,6 +32,6 @@ def test_a_diff_shows_neither_the_old_secret_nor_the_new_one(inventory: Path, on
 
 
 def test_neither_the_cluster_nor_the_controller_keeps_one(cluster: Cluster) -> None:
-    """Breaks when the record or the journal of an operation, or the figures of a test run, contain a secret."""
+    """The record, the journal and the figures of a test run contain no secret."""
     assert canary.leaks_in_etcd(cluster.members["one"]) == []
     assert canary.leaks_below(ROOT / "build" / "figures") == []

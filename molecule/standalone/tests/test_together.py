@@ -24,13 +24,12 @@ CHANGE = {"horaemeta_settings": {"log": {"level": "debug"}}, "horaedb_settings":
 
 
 def test_no_proxy_stands_between_one_node_and_one_member(on: Callable[[str], Any]) -> None:
-    """Breaks when a proxy is installed although there is only one member."""
     assert not on("one").service("horaedb-meta-proxy").is_running
     assert not on("one").file("/opt/horaedb-meta-proxy").exists
 
 
 def test_adopt_reads_the_running_daemons(inventory: Path, on: Callable[[str], Any]) -> None:
-    """Breaks when adopt.yml doesn't find a daemon's configuration file, reports wrong values, or changes a host."""
+    """adopt.yml finds each daemon's configuration file, reports its values and changes no host."""
     hosts = {"one": on("one")}
     before = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     run = playbook.run("playbooks/adopt.yml", inventory, "--limit", "one")
@@ -42,7 +41,7 @@ def test_adopt_reads_the_running_daemons(inventory: Path, on: Callable[[str], An
 
 
 def test_both_daemons_are_rolled_on_one_host(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
-    """Breaks when a new configuration reaches only one of the processes, when shards or rows are lost, or when the node starts before its member."""
+    """Both processes get the new configuration, the member starts before the node, and no shard or row is lost."""
     rows = Rows(cluster)
     rows.write()
     before = cluster.assert_whole()
@@ -62,13 +61,13 @@ def test_both_daemons_are_rolled_on_one_host(inventory: Path, cluster: Cluster, 
     print("outages: %s" % reader.outages("one"))
     assert cluster.assert_whole() == before
     rows.assert_kept()
-    again = playbook.run("site.yml", inventory, variables=CHANGE)
-    assert (again.rc, again.changed) == (0, 0), again.output
+    second_run = playbook.run("site.yml", inventory, variables=CHANGE)
+    assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
     assert {daemon: process(on("one"), daemon) for daemon in DAEMONS} == new
 
 
 def test_the_only_host_is_rebooted(inventory: Path, cluster: Cluster) -> None:
-    """Breaks when stopping the only member leaves the reboot unfinished, and the command can't be repeated."""
+    """The reboot completes although it stops the only member."""
     machines, rows = Machines(inventory), Rows(cluster, "booted")
     rows.write()
     view, boot = cluster.assert_whole(), machines.boot_id("one")
@@ -80,7 +79,7 @@ def test_the_only_host_is_rebooted(inventory: Path, cluster: Cluster) -> None:
 
 
 def test_the_keeper_restarts_a_hung_single_member(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
-    """Breaks when a hung leader without a successor isn't restarted, or when its data node is forgotten meanwhile."""
+    """A hung leader without a successor is restarted, and its data node isn't forgotten meanwhile."""
     if daemons_of(cluster) == "real":
         pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
     machines, rows, hangs = Machines(inventory), Rows(cluster, "hung"), Hangs(cluster, Keys(cluster), on)

@@ -13,7 +13,7 @@ ACCOUNTS = re.compile(r"/etc/(passwd|shadow|group|gshadow|subuid|subgid|\.pwd\.l
 
 
 def test_a_cluster_is_removed_without_a_trace(apart: Path, hosts: dict[str, Any], fresh: fingerprint.Fingerprint) -> None:
-    """Breaks when a cluster is removed without consent, or when something is left on a host."""
+    """The removal needs consent and leaves nothing on the hosts."""
     deployed = fingerprint.take(hosts, fingerprint.CHANGING_PATHS)
     refused = playbook.run("playbooks/destroy.yml", apart, variables={"horaedb_cluster_destroy": "another"})
     assert refused.rc != 0 and "-e horaedb_cluster_destroy=defaultCluster" in refused.output, refused.output
@@ -23,15 +23,15 @@ def test_a_cluster_is_removed_without_a_trace(apart: Path, hosts: dict[str, Any]
     assert run.rc == 0, run.output
     # Files created by the operator must stay.
     hosts["data"].check_output("rm /etc/horaedb/tls.pem && rmdir /etc/horaedb")
-    left = [line for line in fingerprint.differences(fresh, fingerprint.take(hosts)) if not ACCOUNTS.search(line)]
-    assert left == [], "\n".join(left)
+    leftovers = [line for line in fingerprint.differences(fresh, fingerprint.take(hosts)) if not ACCOUNTS.search(line)]
+    assert leftovers == [], "\n".join(leftovers)
     for name, host in hosts.items():
         # These folders change by themselves, so only file names are checked.
         assert host.check_output("find /var/log /var/backups /run /srv -name '*horae*' ! -path '*/systemd/*'") == "", name
 
 
 def test_a_first_deployment_that_fails_on_a_data_node_leaves_no_lock(apart: Path, hosts: dict[str, Any]) -> None:
-    """Breaks when the lock of a failed first deployment is removed from the wrong host and stays on the host that holds it."""
+    """The lock is removed from the host that holds it, not from the host that failed."""
     run = playbook.run("site.yml", apart, variables={"horaedb_service_options": {"ExecStartPre": "/bin/sh -c 'exit 3'"}, "horaedb_ready_timeout": 15})
     assert run.rc != 0 and run.recap["data"]["failed"] == 1, run.output
     assert hosts["meta"].service("horaemeta").is_running
