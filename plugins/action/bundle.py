@@ -50,7 +50,7 @@ class ActionModule(ActionBase):
             result.update(failed=True, msg=str(error))
         return result
 
-    def _made(self, args: dict[str, Any], read: Variables) -> dict[str, Any]:
+    def _made(self, args: dict[str, Any], reader: Variables) -> dict[str, Any]:
         dest = pathlib.Path(os.path.abspath(args["dest"]))
         if not dest.parent.is_dir() or dest.is_dir():
             raise Refused("dest: %s can't be a file: choose a name in a folder that exists." % dest)
@@ -60,7 +60,7 @@ class ActionModule(ActionBase):
         root = ROLES.parent
         requirements = root / "requirements.txt"
         with os_errors_as_refused():
-            sources = {role: self._source(read, role) for role in ("horaemeta", "horaedb")}
+            sources = {role: self._source(reader, role) for role in ("horaemeta", "horaedb")}
             programs = {role: source.local() for role, source in sources.items()}
             with tempfile.TemporaryDirectory(prefix="horaedb-bundle-") as name:
                 scratch = pathlib.Path(name)
@@ -75,25 +75,25 @@ class ActionModule(ActionBase):
             "warnings": [remark for source in sources.values() for remark in source.remarks()],
         }
 
-    def _source(self, read: Variables, role: str) -> Artifact:
-        hosts = read.hosts(role, None)
+    def _source(self, reader: Variables, role: str) -> Artifact:
+        hosts = reader.hosts(role, None)
         method = role + "_install_method"
-        engines = [host for host in hosts if read.of(host, {method: "binary"})[method] != "binary"]
-        if engines:
+        container_hosts = [host for host in hosts if reader.of(host, {method: "binary"})[method] != "binary"]
+        if container_hosts:
             raise Refused(
                 "%s: a bundle carries programs, and %s would need the image itself. Save it with skopeo copy docker://... oci-archive:..., copy it to "
-                "the site, and set it in %s_binary; or use -e %s=binary." % (method, ", ".join(engines), role, method)
+                "the site, and set it in %s_binary; or use -e %s=binary." % (method, ", ".join(container_hosts), role, method)
             )
-        found = wanted(read, role, hosts)
-        if not found:
+        hosts_by_source = wanted(reader, role, hosts)
+        if not hosts_by_source:
             raise Refused("%s_binary is set for no host: give the inventory of the site with -i, or the variable with -e." % role)
-        if len(found) > 1:
-            there = "; ".join("%s on %s" % (named(json.loads(text)["src"]), ", ".join(users)) for text, users in found.items())
+        if len(hosts_by_source) > 1:
+            listing = "; ".join("%s on %s" % (named(json.loads(text)["src"]), ", ".join(source_hosts)) for text, source_hosts in hosts_by_source.items())
             raise Refused(
-                "%s_binary: one bundle has one program for all hosts, and there are: %s. Use -e %s_binary=..." % (role, there, role)
+                "%s_binary: one bundle has one program for all hosts, and there are: %s. Use -e %s_binary=..." % (role, listing, role)
             )
-        [(text, users)] = found.items()
+        [(text, source_hosts)] = hosts_by_source.items()
         try:
-            return source_of(json.loads(text), lambda path: on_controller(path, self._find_needle), fetching_of(read.of(users[0], FETCHING)))
+            return source_of(json.loads(text), lambda path: on_controller(path, self._find_needle), fetching_of(reader.of(source_hosts[0], FETCHING)))
         except Refused as refused:
             raise Refused("%s It is set by %s_binary and %s_checksum." % (refused, role, role)) from None

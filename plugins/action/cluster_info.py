@@ -28,8 +28,8 @@ class ActionModule(ActionBase):
         if self._task.async_val:
             return dict(result, **self._execute_module(task_vars=task_vars, wrap_async=not self._connection.has_native_async))
         _validation, args = self.validate_argument_spec(options.LOOK)
-        answer = reading.read_cluster(self, args, task_vars or {})
-        if "observation" in answer:
+        info = reading.read_cluster(self, args, task_vars or {})
+        if "observation" in info:
             now = journal.now()
-            answer["lines"] = table.lines(document(options.topology_of(args), answer, {}, now), now)
-        return dict(result, **answer)
+            info["lines"] = table.lines(document(options.topology_of(args), info, {}, now), now)
+        return dict(result, **info)

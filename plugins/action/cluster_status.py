@@ -41,17 +41,17 @@ class ActionModule(ActionBase):
             return dict(result, failed=True, msg=str(error))
         survey = collect_answers(topology, variables["hostvars"], variables["ansible_play_hosts_all"], args["looked"])
         request = {"topology": survey.in_use.to_dict(), "request_timeout": args["request_timeout"], "settle": SETTLE, "journal": SHOWN}
-        answer = reading.read_cluster(self, request, variables)
-        if "observation" not in answer:
-            return dict(result, **answer)
+        info = reading.read_cluster(self, request, variables)
+        if "observation" not in info:
+            return dict(result, **info)
         now = journal.now()
-        status = document(survey.in_use, answer, survey.looks, now, survey.drift, survey.open_ports)
+        status = document(survey.in_use, info, survey.looks, now, survey.drift, survey.open_ports)
         if args["dest"]:
             # Resolve the path from the operator's working directory. Replace the file atomically, because a program may be reading it.
             path = os.path.join(os.environ.get("PWD", ""), args["dest"])
             try:
-                with atomic_write.replacing(path) as out:
-                    out.write(json.dumps(status, indent=2).encode())
+                with atomic_write.replacing(path) as stream:
+                    stream.write(json.dumps(status, indent=2).encode())
             except OSError as error:
                 return dict(result, failed=True, msg="%s can't be written: %s" % (path, error.strerror))
         return dict(result, changed=False, status=status, text="\n".join(table.lines(status, now)))

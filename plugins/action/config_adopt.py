@@ -38,30 +38,30 @@ class ActionModule(ActionBase):
         result.update(changed=False, variables={}, text="", findings=[], lines=[], notes=[], unit="", config="")
         try:
             script = installed_daemon.script(daemon, args["unit"] or "", args["config"] or "")
-            answer = self._low_level_execute_command(output.framed(script), executable="/bin/sh")
-            found = installed_daemon.parse(output.output_of(answer))
+            command_result = self._low_level_execute_command(output.framed(script), executable="/bin/sh")
+            installed = installed_daemon.parse(output.output_of(command_result))
         except AnsibleConnectionFailure:
             raise
         except AnsibleError as error:
             return dict(result, failed=True, msg=str(error))
         except ValueError as error:
             return dict(result, failed=True, msg="The command that reads the configuration of %s failed: %s." % (daemon, error))
-        result.update(unit=found.unit, config=found.config)
-        if not found.text:
-            where = (
-                "%s, which is empty or can't be read" % found.config
-                if found.config
+        result.update(unit=installed.unit, config=installed.config)
+        if not installed.text:
+            location = (
+                "%s, which is empty or can't be read" % installed.config
+                if installed.config
                 else "the command line of %s, which names no file" % daemon
             )
-            given = "" if found.config or found.unit else ", and neither a process nor a unit was found"
-            names = "Name it: -e %s_adopt_config=PATH, or -e %s_adopt_unit=UNIT." % (daemon, daemon)
-            return dict(result, failed=True, msg="No configuration of %s in %s%s. %s" % (daemon, where, given, names))
+            detail = "" if installed.config or installed.unit else ", and neither a process nor a unit was found"
+            remedy = "Name it: -e %s_adopt_config=PATH, or -e %s_adopt_unit=UNIT." % (daemon, daemon)
+            return dict(result, failed=True, msg="No configuration of %s in %s%s. %s" % (daemon, location, detail, remedy))
         try:
-            made = adopted(daemon, found, args["version"], defaults(daemon), args["show_secrets"])
+            adoption = adopted(daemon, installed, args["version"], defaults(daemon), args["show_secrets"])
         except Unreadable as unreadable:
-            return dict(result, failed=True, msg="%s: %s" % (found.config, unreadable))
+            return dict(result, failed=True, msg="%s: %s" % (installed.config, unreadable))
         except ValueError:
             return dict(result, failed=True, msg="version is %r. Write a version such as 2.1.0." % args["version"])
-        lines = [config_file.sentence(finding, found.config) for finding in made.findings]
-        result.update(variables=made.variables, text=made.text(), findings=made.findings, lines=lines, notes=made.notes)
+        lines = [config_file.sentence(finding, installed.config) for finding in adoption.findings]
+        result.update(variables=adoption.variables, text=adoption.text(), findings=adoption.findings, lines=lines, notes=adoption.notes)
         return result

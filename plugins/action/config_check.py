@@ -40,27 +40,27 @@ class ActionModule(ActionBase):
         name = args["path"] or "content"
         try:
             text = self._read(args["path"], task_vars or {}) if args["path"] else args["content"]
-            found = config_file.findings(args["daemon"], text, args["version"], args["environment"], args["features"])
+            findings = config_file.findings(args["daemon"], text, args["version"], args["environment"], args["features"])
         except Unreadable as unreadable:
             return dict(result, failed=True, msg="%s: %s" % (name, unreadable))
         except ValueError:
             return dict(result, failed=True, msg="version is %r. Write a version such as 2.1.0." % args["version"])
-        lines = [config_file.sentence(finding, name) for finding in found]
-        result.update(changed=False, findings=found, lines=lines)
-        wrong = [line for line, finding in zip(lines, found) if finding["severity"] == ERROR]
-        if wrong and args["refuse"]:
+        lines = [config_file.sentence(finding, name) for finding in findings]
+        result.update(changed=False, findings=findings, lines=lines)
+        errors = [line for line, finding in zip(lines, findings) if finding["severity"] == ERROR]
+        if errors and args["refuse"]:
             result.update(
                 failed=True,
-                msg="\n".join(["%d finding%s:" % (len(wrong), "" if len(wrong) == 1 else "s"), *("  " + line for line in wrong)]),
+                msg="\n".join(["%d finding%s:" % (len(errors), "" if len(errors) == 1 else "s"), *("  " + line for line in errors)]),
             )
         return result
 
     def _read(self, path: str, task_vars: dict[str, Any]) -> str:
-        quiet = dict(task_vars, ansible_no_target_syslog=True)
-        read = self._execute_module(module_name="ansible.legacy.slurp", module_args={"src": path}, task_vars=quiet)
-        if read.get("failed") or "content" not in read:
-            raise Unreadable("It can't be read: %s." % str(read.get("msg", "the host returned nothing")).rstrip("."))
+        quiet_vars = dict(task_vars, ansible_no_target_syslog=True)
+        result = self._execute_module(module_name="ansible.legacy.slurp", module_args={"src": path}, task_vars=quiet_vars)
+        if result.get("failed") or "content" not in result:
+            raise Unreadable("It can't be read: %s." % str(result.get("msg", "the host returned nothing")).rstrip("."))
         try:
-            return base64.b64decode(read["content"]).decode("utf-8")
+            return base64.b64decode(result["content"]).decode("utf-8")
         except UnicodeDecodeError:
             raise Unreadable("It isn't UTF-8. Save it as UTF-8.") from None

@@ -60,12 +60,12 @@ class ActionModule(ActionBase):
 
     def _both(self, topology: Topology, host: str, timeout: float) -> dict[str, Any]:
         """Listen and connect in one task, as in release 0.5.0. All hosts run it at the same time, so the test is repeated until the others listen."""
-        end = time.monotonic() + timeout
+        deadline = time.monotonic() + timeout
         listening = self._listen(topology, host, list(topology.hosts))
         while True:
-            tested = self._connect(topology, host, {}, topology.hosts)
-            if not tested["unreached"] or time.monotonic() > end:
-                return {**tested, "taken": listening["taken"]}
+            result = self._connect(topology, host, {}, topology.hosts)
+            if not result["unreached"] or time.monotonic() > deadline:
+                return {**result, "taken": listening["taken"]}
 
     def _output_of(self, command: str) -> Mapping[str, Any]:
         return connections.parse(output_of(self._low_level_execute_command(framed(command))))

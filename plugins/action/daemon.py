@@ -39,7 +39,7 @@ MODULE = "horaedb.cluster.daemon"
 
 
 @contextlib.contextmanager
-def _hinting(args: Dict[str, Any]) -> Iterator[None]:
+def _errors_with_hint(args: Dict[str, Any]) -> Iterator[None]:
     """Add the task's hint to errors about a binary or an image. It names the variables behind the options."""
     try:
         with os_errors_as_refused():
@@ -66,7 +66,7 @@ class ActionModule(ActionBase):
         return result
 
     def _transaction(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Dict[str, Any]:
-        with _hinting(args):
+        with _errors_with_hint(args):
             source = self._source(args, task_vars)
             if source:
                 args["binary"] = dict(args["binary"], checksum="sha256:" + source.sha256(), size=source.size())
@@ -74,11 +74,11 @@ class ActionModule(ActionBase):
             if image:
                 args["image"] = self._image_option(args["image"], image, self._fetching(task_vars).registry)
                 args["packages"] = [*(args.get("packages") or ()), *packages_of(args["image"]["engine"])]
-        answer, seen = self._look(args)
-        if seen is not None:
-            return seen
+        inspection, unchanged_result = self._look(args)
+        if unchanged_result is not None:
+            return unchanged_result
         # A new host always needs the program, so send it now. If space is short, let the module report that first.
-        if source and not self._task.check_mode and shell_inspection.room_on_a_new_host(answer) > 3 * source.size():
+        if source and not self._task.check_mode and shell_inspection.room_on_a_new_host(inspection) > 3 * source.size():
             args["binary"] = self._send_program(args, source)
         result = self._module(args, task_vars)
         needs = result.pop("needs", None)
@@ -88,7 +88,7 @@ class ActionModule(ActionBase):
         if "binary" in needs and source:
             args["binary"] = self._send_program(args, source)
         if "image" in needs and image and image.archive:
-            with _hinting(args):
+            with _errors_with_hint(args):
                 archive = image.loadable()
             args["image"] = self._send(args["image"], archive)
         result = self._module(args, task_vars)
@@ -102,19 +102,19 @@ class ActionModule(ActionBase):
 
     def _look(self, args: Dict[str, Any]) -> Tuple[str, Optional[Dict[str, Any]]]:
         """Return the output of the shell inspection, and the result if nothing has to change. Otherwise the result is None, also for invalid options."""
-        checked = ArgumentSpecValidator(service_options.argument_spec()).validate(plain(args))
-        options = checked.validated_parameters
-        if checked.error_messages or options["state"] not in INSTALLING or options["force"]:
+        validation = ArgumentSpecValidator(service_options.argument_spec()).validate(plain(args))
+        options = validation.validated_parameters
+        if validation.error_messages or options["state"] not in INSTALLING or options["force"]:
             return "", None
         desired = spec.from_options(options)
         script = shell_inspection.script(desired, [package["provides"] for package in options["packages"]])
         try:
-            answer = output.output_of(self._low_level_execute_command(output.framed(script), executable="/bin/sh"))
+            inspection = output.output_of(self._low_level_execute_command(output.framed(script), executable="/bin/sh"))
         except AnsibleConnectionFailure:
             raise
         except (AnsibleError, output.NoOutput):
             return "", None
-        return answer, shell_inspection.unchanged(desired, options, answer)
+        return inspection, shell_inspection.unchanged(desired, options, inspection)
 
     def _source(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Optional[Artifact]:
         """Return the source of the binary, or None if none is needed. The module itself reports invalid options."""
@@ -128,8 +128,8 @@ class ActionModule(ActionBase):
 
     def _fetching(self, task_vars: Dict[str, Any]) -> Fetching:
         inputs = with_current_names(task_vars)
-        given = {name: plain(self._templar.template(inputs[name])) if name in inputs else value for name, value in FETCHING.items()}
-        return fetching_of(given)
+        values = {name: plain(self._templar.template(inputs[name])) if name in inputs else value for name, value in FETCHING.items()}
+        return fetching_of(values)
 
     def _image(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Optional[HostImage]:
         image = args.get("image")
@@ -145,7 +145,7 @@ class ActionModule(ActionBase):
         return dict(option, reference=image.reference, **login)
 
     def _send_program(self, args: Dict[str, Any], source: Artifact) -> Dict[str, Any]:
-        with _hinting(args):
+        with _errors_with_hint(args):
             local = source.local()
             archive = compress_once(local, source.sha256()) if is_compressing(self._connection) else None
         return self._send(args["binary"], local, archive)
@@ -177,6 +177,6 @@ class ActionModule(ActionBase):
 
     def _module(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Dict[str, Any]:
         # Without this setting, Ansible logs every option including secrets to the host's journal. no_log of AnsibleModule doesn't prevent it.
-        quiet = dict(task_vars, ansible_no_target_syslog=True)
-        result: Dict[str, Any] = self._execute_module(module_name=MODULE, module_args=args, task_vars=quiet)
+        quiet_vars = dict(task_vars, ansible_no_target_syslog=True)
+        result: Dict[str, Any] = self._execute_module(module_name=MODULE, module_args=args, task_vars=quiet_vars)
         return result

@@ -25,10 +25,10 @@ class ActionModule(ActionBase):
         if "rules" not in options and options.get("state") != "absent":
             options = {**AccessState(task_vars or {}, self._templar.template).firewall_options(), **options}
         module = partial(self._execute_module, MODULE, options, task_vars=task_vars)
-        answer = module()
-        if answer.get("needs_package"):
+        module_result = module()
+        if module_result.get("needs_package"):
             installation = install_package(self, "nftables", task_vars or {})
-            answer = installation if installation.get("failed") else module()
-        if answer.get("needs_package"):
-            answer = {"failed": True, "msg": "the package nftables doesn't provide /usr/sbin/nft. Install it again."}
-        return {**result, **answer}
+            module_result = installation if installation.get("failed") else module()
+        if module_result.get("needs_package"):
+            module_result = {"failed": True, "msg": "the package nftables doesn't provide /usr/sbin/nft. Install it again."}
+        return {**result, **module_result}

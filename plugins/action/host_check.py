@@ -59,18 +59,18 @@ class ActionModule(ActionBase):
             }
         )
         host = args["host"] or variables["inventory_hostname"]
-        read = Variables(self._task, variables, self._loader)
-        refused = list(run_rules.strategy(read.strategy))
-        if refused:
-            return dict(result, failed=True, msg=report(refused))
+        reader = Variables(self._task, variables, self._loader)
+        strategy_findings = list(run_rules.strategy(reader.strategy))
+        if strategy_findings:
+            return dict(result, failed=True, msg=report(strategy_findings))
         try:
-            members = [name for name in read.hosts("horaemeta", args["members"]) if name == host]
-            nodes = [name for name in read.hosts("horaedb", args["nodes"]) if name == host]
-            of_members, of_nodes = read.of_members(members), read.of_nodes(nodes)
-            topology = build(of_members, of_nodes).topology
-            several_members = len(read.hosts("horaemeta", args["members"])) > 1
-            access = Access.from_variables(read.of(host, ACCESS_DEFAULTS))
-            python = str(read.of(host, {"ansible_python_interpreter": None})["ansible_python_interpreter"] or "python3")
+            members = [name for name in reader.hosts("horaemeta", args["members"]) if name == host]
+            nodes = [name for name in reader.hosts("horaedb", args["nodes"]) if name == host]
+            member_variables, node_variables = reader.of_members(members), reader.of_nodes(nodes)
+            topology = build(member_variables, node_variables).topology
+            several_members = len(reader.hosts("horaemeta", args["members"])) > 1
+            access = Access.from_variables(reader.of(host, ACCESS_DEFAULTS))
+            python = str(reader.of(host, {"ansible_python_interpreter": None})["ansible_python_interpreter"] or "python3")
         except AnsibleError as error:
             return dict(result, failed=True, msg=str(error))
         member_paths = [member.data_dir + "/etcd" for member in topology.members if member.data_dir]
@@ -78,22 +78,22 @@ class ActionModule(ActionBase):
         if python.startswith("auto"):
             python = "python3"
         try:
-            packages = _packages([*of_members.values(), *of_nodes.values()], several_members, access) if args["packages"] else []
+            packages = _packages([*member_variables.values(), *node_variables.values()], several_members, access) if args["packages"] else []
             script = host_script.script(python, member_paths, node_paths, placement_rules.data_and_logs(topology), packages)
             # Standard input prevents a terminal, as for every module with pipelining. sudo must work without one.
             in_data = b"\n" if self._connection.is_pipelining_enabled() else None
-            answer = self._low_level_execute_command(output.framed(script), executable="/bin/sh", in_data=in_data)
+            command_result = self._low_level_execute_command(output.framed(script), executable="/bin/sh", in_data=in_data)
         except AnsibleConnectionFailure as error:
             # Raise the same error type, so that Ansible reports the host as unreachable.
             raise AnsibleConnectionFailure(report(host_rules.unreachable(host, str(error)))) from None
         except AnsibleError as error:
             return dict(result, failed=True, msg=report(host_rules.not_root_by_become(host, str(error))))
         try:
-            state = host_state.parse(host, output.output_of(answer))
+            state = host_state.parse(host, output.output_of(command_result))
         except output.NoOutput as error:
             return dict(result, failed=True, msg=report(host_rules.no_shell(host, str(error), error.remedy)))
-        found = host_rules.problems(state, python)
+        findings = host_rules.problems(state, python)
         result.update(changed=False, state=state.to_dict())
-        if found:
-            result.update(failed=True, msg=report(found))
+        if findings:
+            result.update(failed=True, msg=report(findings))
         return result

@@ -30,9 +30,9 @@ class ActionModule(ActionBase):
         if options.get("state") != "begun":
             return dict(result, **continue_operation(module, module, options))
         take_over = options.pop("take_over", None) or self._broken_lock(variables)
-        answer = acquire_lock(module, options, [take_over] if isinstance(take_over, str) else take_over)
+        lock_result = acquire_lock(module, options, [take_over] if isinstance(take_over, str) else take_over)
         # Before a cluster exists, the lock is a file on this host.
-        return dict(result, **answer, host=self._task.delegate_to or variables["inventory_hostname"])
+        return dict(result, **lock_result, host=self._task.delegate_to or variables["inventory_hostname"])
 
     def _broken_lock(self, variables: Mapping[str, Any]) -> list[str]:
         """Return the ID of the lock that the operator wants to take over."""
@@ -42,14 +42,14 @@ class ActionModule(ActionBase):
 
 def continue_operation(module: Module, lock_module: Module, options: Mapping[str, Any]) -> dict[str, Any]:
     """Continue an operation. If it began before the cluster was running, etcd may contain the lock of an earlier, interrupted run. Take that lock over."""
-    answer = module(module_args=options)
-    holder = Operation.from_dict(answer["holder"]) if answer.get("failed") and answer.get("holder") else None
+    result = module(module_args=options)
+    holder = Operation.from_dict(result["holder"]) if result.get("failed") and result.get("holder") else None
     # A later run has taken over from this one, and its changes must not be undone.
     if holder is None or holder.since >= options["operation"]["since"] or not is_over(holder):
-        return answer
+        return result
     # Keep the identity of this operation, because a new one would add a journal entry.
-    taken = lock_module(module_args={"state": "begun", "topology": options["topology"], "operation": options["operation"], "take_over": [holder.id]})
-    return taken if taken.get("failed") else module(module_args=options)
+    takeover = lock_module(module_args={"state": "begun", "topology": options["topology"], "operation": options["operation"], "take_over": [holder.id]})
+    return takeover if takeover.get("failed") else module(module_args=options)
 
 
 def acquire_lock(module: Module, options: Mapping[str, Any], take_over: Sequence[str]) -> dict[str, Any]:
@@ -59,9 +59,9 @@ def acquire_lock(module: Module, options: Mapping[str, Any], take_over: Sequence
     """
     ids, messages = list(take_over), []
     while True:
-        answer = module(module_args=dict(options, operation=this_run().to_dict(), take_over=ids))
-        holder = Operation.from_dict(answer["holder"]) if answer.get("failed") and answer.get("holder") else None
+        result = module(module_args=dict(options, operation=this_run().to_dict(), take_over=ids))
+        holder = Operation.from_dict(result["holder"]) if result.get("failed") and result.get("holder") else None
         if holder is None or holder.id in ids or not is_over(holder):
-            return dict(answer, warnings=[*answer.get("warnings", ()), *messages]) if messages else answer
+            return dict(result, warnings=[*result.get("warnings", ()), *messages]) if messages else result
         ids.append(holder.id)
         messages.append("%s was interrupted, and its process is gone: its lock is taken over" % holder)

@@ -43,22 +43,22 @@ class ActionModule(ActionBase):
         except (AnsibleError, ValueError) as error:
             return dict(result, failed=True, msg=str(error))
         # Without this setting, Ansible logs every option including secrets to the host's journal. no_log of AnsibleModule doesn't prevent it.
-        quiet = dict(variables, ansible_no_target_syslog=True)
-        result.update(self._execute_module(module_name=MODULE, module_args=args, task_vars=quiet))
+        quiet_vars = dict(variables, ansible_no_target_syslog=True)
+        result.update(self._execute_module(module_name=MODULE, module_args=args, task_vars=quiet_vars))
         result.pop("invocation", None)
-        at = result.pop("time", None)
-        if at is not None and isinstance(result.get("storage"), dict):
-            result["storage"]["offset"] = round(at - time.time(), 1)
+        host_time = result.pop("time", None)
+        if host_time is not None and isinstance(result.get("storage"), dict):
+            result["storage"]["offset"] = round(host_time - time.time(), 1)
         return result
 
     def _tables(self, variables: dict[str, Any]) -> dict[str, Any]:
         """Return the tables as in the configuration file, with horaedb_settings merged over the two variables."""
         host = variables["inventory_hostname"]
         values = Variables(self._task, variables, self._loader).of_nodes([host])
-        own = values[host]
+        host_values = values[host]
         topology = build({}, values).topology
-        given = (own["horaedb_settings"], own["horaedb_object_store"], own["horaedb_wal"])
-        analytic = horaedb_config(topology, host, *given).get("analytic") or {}
+        settings = (host_values["horaedb_settings"], host_values["horaedb_object_store"], host_values["horaedb_wal"])
+        analytic = horaedb_config(topology, host, *settings).get("analytic") or {}
         return {"object_store": (analytic.get("storage") or {}).get("object_store") or {}, "wal": analytic.get("wal") or {}}
 
     def _environment(self, variables: dict[str, Any]) -> dict[str, str]:

@@ -69,72 +69,72 @@ class ActionModule(ActionBase):
         return result
 
     def _validate(self, args: dict[str, Any], variables: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
-        read = Variables(self._task, variables, self._loader, collect=True)
+        reader = Variables(self._task, variables, self._loader, collect=True)
         try:
-            members, nodes = read.hosts("horaemeta", args["members"]), read.hosts("horaedb", args["nodes"])
-            of_members, of_nodes = read.of_members(members), read.of_nodes(nodes)
+            members, nodes = reader.hosts("horaemeta", args["members"]), reader.hosts("horaedb", args["nodes"])
+            member_variables, node_variables = reader.of_members(members), reader.of_nodes(nodes)
             states = by_host(args["states"])
-            built = build(of_members, of_nodes)
-            built = replace(built, topology=with_former_places(built.topology, {host: state.runs for host, state in states.items()}))
+            model = build(member_variables, node_variables)
+            model = replace(model, topology=with_former_places(model.topology, {host: state.runs for host, state in states.items()}))
             # If the lock was acquired before, these checks have already run.
-            unfit = [] if args["acquired_lock"] else self._misread(read, of_members, of_nodes, built, args["deploy"] or args["variables"])
+            problems = [] if args["acquired_lock"] else self._misread(reader, member_variables, node_variables, model, args["deploy"] or args["variables"])
             # A repair installs nothing, so a pending or failed upgrade must not prevent it.
             if args["deploy"] and not args["acquired_lock"] and not args["repair"]:
-                unfit += self._uninstallable(read, members, nodes, states)
+                problems += self._uninstallable(reader, members, nodes, states)
         except AnsibleError as error:
             self._release_lock(args["acquired_lock"], variables)
             return dict(result, failed=True, msg=str(error))
-        if read.failed:
+        if reader.failed:
             from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import argument_specs
 
-            built = replace(built, unreadable=argument_specs.failed_expressions(read) + built.unreadable)
+            model = replace(model, unreadable=argument_specs.failed_expressions(reader) + model.unreadable)
         # With unreadable values the rules would produce wrong findings.
-        findings = built.unreadable or model_rules.findings(model_rules.TOPOLOGY, built.topology)
-        findings = findings + settings_rules.problems(built, of_members, of_nodes, built.explained(findings))
+        findings = model.unreadable or model_rules.findings(model_rules.TOPOLOGY, model.topology)
+        findings = findings + settings_rules.problems(model, member_variables, node_variables, model.explained(findings))
         reported = {(host, finding.change) for finding in findings for host in finding.hosts}
-        findings = findings + [finding for finding in unfit if not finding.hosts or {(host, finding.change) for host in finding.hosts} - reported]
+        findings = findings + [finding for finding in problems if not finding.hosts or {(host, finding.change) for host in finding.hosts} - reported]
         if args["configurations"] and not errors(findings):
-            result["configurations"] = shown_configurations(built.topology, of_members, of_nodes)
+            result["configurations"] = shown_configurations(model.topology, member_variables, node_variables)
         if errors(findings) or not args["live"]:
             self._release_lock(args["acquired_lock"], variables)
-            return self._answer(dict(UNREAD, **result), built, findings)
+            return self._answer(dict(UNREAD, **result), model, findings)
         if args["operation"] and not args["acquired_lock"]:
-            args["acquired_lock"] = self._acquire_lock(built, variables)
-        answer = args["acquired_lock"] or self._look(built, variables)
-        if answer.get("failed") or answer.get("unreachable"):
-            return dict(result, **answer)
+            args["acquired_lock"] = self._acquire_lock(model, variables)
+        info = args["acquired_lock"] or self._look(model, variables)
+        if info.get("failed") or info.get("unreachable"):
+            return dict(result, **info)
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import cluster_check, storage_rules
 
-        seen = Observation.from_dict(answer["observation"])
-        taken = str(self._templar.template(with_current_names(variables).get(storage_rules.TAKE)) or "")
+        observation = Observation.from_dict(info["observation"])
+        storage_to_take = str(self._templar.template(with_current_names(variables).get(storage_rules.TAKE)) or "")
         forks = context.CLIARGS.get("forks") or constants.DEFAULT_FORKS
-        run = cluster_check.Run(read.play_hosts, "ansible_limit" in variables, forks, taken)
-        verdict = cluster_check.judge(built.topology, seen, states, args, run)
-        access_findings, result["access"] = self._check_access(read, built, states, seen, args, run.limited)
+        run = cluster_check.Run(reader.play_hosts, "ansible_limit" in variables, forks, storage_to_take)
+        verdict = cluster_check.judge(model.topology, observation, states, args, run)
+        access_findings, result["access"] = self._check_access(reader, model, states, observation, args, run.limited)
         findings = findings + verdict.findings + access_findings
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
-        result.update(verdict.returned, operation=answer.get("operation"), **cluster_check.facts(built.topology, seen, read.play_hosts))
-        return self._answer(result, built, findings, verdict.unseen, answer.get("warnings", ()))
+        result.update(verdict.returned, operation=info.get("operation"), **cluster_check.facts(model.topology, observation, reader.play_hosts))
+        return self._answer(result, model, findings, verdict.unseen, info.get("warnings", ()))
 
     def _check_access(
-        self, read: Variables, built: Built, states: Mapping[str, HostState], seen: Observation, args: Mapping[str, Any], is_limited: bool
+        self, reader: Variables, model: Built, states: Mapping[str, HostState], observation: Observation, args: Mapping[str, Any], is_limited: bool
     ) -> tuple[list[Finding], dict[str, Any]]:
         """Return the findings about access that need the hosts or the cluster, and the result `access`."""
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_needs, access_rules
 
-        hosts = access_needs.read_hosts(read, built.topology, states)
-        findings = access_rules.wrong_users_file(built.topology, args["users_files"])
+        hosts = access_needs.read_hosts(reader, model.topology, states)
+        findings = access_rules.wrong_users_file(model.topology, args["users_files"])
         if is_limited:
-            findings += access_rules.limited_run(built.topology, {name: host.may_be_blocked for name, host in hosts.items()}, seen.lives)
-        return findings, access_needs.needs(built.topology, hosts)
+            findings += access_rules.limited_run(model.topology, {name: host.may_be_blocked for name, host in hosts.items()}, observation.lives)
+        return findings, access_needs.needs(model.topology, hosts)
 
-    def _misread(self, read: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], built: Built, whole: bool) -> list[Finding]:
-        """Find variables and files that would be ignored or misread. Without `whole`, check only the inputs of status.yml."""
+    def _misread(self, reader: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], model: Built, check_all: bool) -> list[Finding]:
+        """Find variables and files that would be ignored or misread. Without `check_all`, check only the inputs of status.yml."""
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import argument_specs
 
-        if not whole:
-            return argument_specs.input_problems(read, read.play_hosts[:1], "horaedb_cluster_status_")
+        if not check_all:
+            return argument_specs.input_problems(reader, reader.play_hosts[:1], "horaedb_cluster_status_")
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
             access_rules,
             assignment_rules,
@@ -142,33 +142,33 @@ class ActionModule(ActionBase):
             inventory_rules,
         )
 
-        names = {host: read.names(host) for host in dict.fromkeys((*members, *nodes))}
-        findings = inventory_rules.file_problems(read.inventory, read.groups, list(names)) + argument_specs.problems(read, list(members), list(nodes))
-        findings += hook_rules.problems(read, [host for host in names if host in read.play_hosts])
-        if not built.unreadable:
-            values = {host: {**members.get(host, {}), **nodes.get(host, {}), **read.of(host, access_rules.VARIABLES)} for host in names}
-            findings += access_rules.problems(built.topology, values)
-        assignment = read.of(read.play_hosts[0], {"horaedb_assignment_file": None})["horaedb_assignment_file"]
-        if assignment and not built.unreadable:
-            findings += assignment_rules.wrong_assignment(built.topology, str(assignment))
-        return findings + inventory_rules.problems(names, read.groups, {role: read.group(role) for role in ("horaemeta", "horaedb")})
+        names = {host: reader.names(host) for host in dict.fromkeys((*members, *nodes))}
+        findings = inventory_rules.file_problems(reader.inventory, reader.groups, list(names)) + argument_specs.problems(reader, list(members), list(nodes))
+        findings += hook_rules.problems(reader, [host for host in names if host in reader.play_hosts])
+        if not model.unreadable:
+            values = {host: {**members.get(host, {}), **nodes.get(host, {}), **reader.of(host, access_rules.VARIABLES)} for host in names}
+            findings += access_rules.problems(model.topology, values)
+        assignment = reader.of(reader.play_hosts[0], {"horaedb_assignment_file": None})["horaedb_assignment_file"]
+        if assignment and not model.unreadable:
+            findings += assignment_rules.wrong_assignment(model.topology, str(assignment))
+        return findings + inventory_rules.problems(names, reader.groups, {role: reader.group(role) for role in ("horaemeta", "horaedb")})
 
-    def _uninstallable(self, read: Variables, members: list[str], nodes: list[str], states: Mapping[str, HostState]) -> list[Finding]:
+    def _uninstallable(self, reader: Variables, members: list[str], nodes: list[str], states: Mapping[str, HostState]) -> list[Finding]:
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import artifact_rules
 
-        return artifact_rules.problems(read, members, nodes, self._find_needle, states)
+        return artifact_rules.problems(reader, members, nodes, self._find_needle, states)
 
-    def _look(self, built: Built, variables: dict[str, Any]) -> dict[str, Any]:
+    def _look(self, model: Built, variables: dict[str, Any]) -> dict[str, Any]:
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import reading
 
-        options = {"topology": built.topology.to_dict(), "settle": SETTLE}
+        options = {"topology": model.topology.to_dict(), "settle": SETTLE}
         return reading.read_cluster(self, options, variables)
 
-    def _acquire_lock(self, built: Built, variables: dict[str, Any]) -> dict[str, Any]:
+    def _acquire_lock(self, model: Built, variables: dict[str, Any]) -> dict[str, Any]:
         """Run the action `operation`, for playbooks that use the former option `operation`."""
         warn_former("The option operation of horaedb.cluster.topology_check", "horaedb.cluster.operation with state=begun, and the option acquired_lock")
         task = self._task.copy()
-        task.args = {"state": "begun", "topology": built.topology.to_dict()}
+        task.args = {"state": "begun", "topology": model.topology.to_dict()}
         action = self._shared_loader_obj.action_loader.get(
             "horaedb.cluster.operation",
             task=task,
@@ -180,20 +180,20 @@ class ActionModule(ActionBase):
         )
         return dict(action.run(task_vars=variables))
 
-    def _release_lock(self, acquired: dict[str, Any] | None, variables: dict[str, Any]) -> None:
+    def _release_lock(self, lock: dict[str, Any] | None, variables: dict[str, Any]) -> None:
         """Release the lock without a journal entry, because a refused run has changed nothing."""
-        if not acquired or not acquired.get("operation"):
+        if not lock or not lock.get("operation"):
             return
-        options = {"state": "dropped", "topology": acquired["topology"], "operation": acquired["operation"]}
-        if Observation.from_dict(acquired["observation"]).silent:
+        options = {"state": "dropped", "topology": lock["topology"], "operation": lock["operation"]}
+        if Observation.from_dict(lock["observation"]).silent:
             # The lock is a file on the host. If a firewall drops packets, the default timeout costs 2 s for each member.
             options["request_timeout"] = 0.3
         self._execute_module(module_name="horaedb.cluster.operation", module_args=options, task_vars=variables)
 
     def _answer(
-        self, result: dict[str, Any], built: Built, findings: list[Finding], unseen: Sequence[Finding] = (), messages: Sequence[str] = ()
+        self, result: dict[str, Any], model: Built, findings: list[Finding], unseen: Sequence[Finding] = (), messages: Sequence[str] = ()
     ) -> dict[str, Any]:
-        findings = built.explained(merged(findings))
+        findings = model.explained(merged(findings))
         result.update(
             changed=False,
             findings=[finding.to_dict() for finding in findings],
@@ -204,7 +204,7 @@ class ActionModule(ActionBase):
             result.update(failed=True, msg=report(errors(findings)))
         else:
             # Omit the topology from a refusal. Its hundred lines would hide the message.
-            result["topology"] = built.topology.to_dict()
+            result["topology"] = model.topology.to_dict()
             result["topology_json"] = json.dumps(result["topology"])
-            result["remote"] = [node.host for node in built.topology.nodes if node.remote]
+            result["remote"] = [node.host for node in model.topology.nodes if node.remote]
         return result

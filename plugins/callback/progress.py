@@ -109,28 +109,28 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: Any, **_options: Any) -> None:
         self._ended(result)
 
-    def _report_progress(self, every: float) -> None:
+    def _report_progress(self, interval: float) -> None:
         # Task name -> number of cluster checks because of this task.
-        looked: dict[str, int] = {}
-        missing = self.get_option("missing")
-        while not self._over.wait(every):
+        checks: dict[str, int] = {}
+        check_interval = self.get_option("missing")
+        while not self._over.wait(interval):
             hosts: dict[str, list[str]] = {}
             longest: dict[str, float] = {}
             for (host, _task), (since, name) in list(self._going_on.items()):
-                if (seconds := time.monotonic() - since) >= every:
+                if (seconds := time.monotonic() - since) >= interval:
                     hosts.setdefault(name, []).append(host)
                     longest[name] = max(seconds, longest.get(name, 0))
-            for name, named in hosts.items():
-                self._display.display("still at work after %.0f s on %s: %s" % (longest[name], ", ".join(named), name))
-            # In a serial play the same task names come again.
-            looked = {name: times for name, times in looked.items() if name in longest}
-            due = {name: int(seconds // missing) for name, seconds in longest.items()} if missing > 0 else {}
-            if any(times > looked.get(name, 0) for name, times in due.items()):
-                looked.update(due)
+            for name, task_hosts in hosts.items():
+                self._display.display("still at work after %.0f s on %s: %s" % (longest[name], ", ".join(task_hosts), name))
+            # In a serial play the task names repeat.
+            checks = {name: times for name, times in checks.items() if name in longest}
+            due = {name: int(seconds // check_interval) for name, seconds in longest.items()} if check_interval > 0 else {}
+            if any(times > checks.get(name, 0) for name, times in due.items()):
+                checks.update(due)
                 # The output contains the problems even if the playbook fails.
-                done = _run(STATUS)
-                problems = PROBLEM.findall(done.stdout)
-                if done.returncode and not problems:
+                process = _run(STATUS)
+                problems = PROBLEM.findall(process.stdout)
+                if process.returncode and not problems:
                     problems = ["the missing parts are unknown, because %s failed" % STATUS]
                 for problem in problems:
                     self._display.display("  " + problem)
@@ -139,24 +139,24 @@ class CallbackModule(CallbackBase):
         self._over.set()
         if self.get_option("support") and (stats.failures or stats.dark):
             self._display.display("collecting logs and state for a support request: %s" % SUPPORT)
-            done = _run(SUPPORT)
-            packed = [line.partition("Write the archive ")[2].rstrip("] *") for line in done.stdout.splitlines() if "Write the archive " in line]
+            process = _run(SUPPORT)
+            archives = [line.partition("Write the archive ")[2].rstrip("] *") for line in process.stdout.splitlines() if "Write the archive " in line]
             # The playbook also fails if a host is unreachable, but then the archive contains the other hosts.
-            self._display.display("it is in %s" % packed[0] if packed and os.path.exists(packed[0]) else "that failed: %s" % done.stdout[-1000:])
+            self._display.display("it is in %s" % archives[0] if archives and os.path.exists(archives[0]) else "that failed: %s" % process.stdout[-1000:])
 
 
 def _run(playbook: str) -> subprocess.CompletedProcess[str]:
     """Run a playbook with the inventory, connection options and secrets of the current run."""
-    chosen = ["--inventory=%s" % path for path in context.CLIARGS.get("inventory") or ()]
-    chosen += ["--vault-id=%s" % name for name in context.CLIARGS.get("vault_ids") or ()]
-    chosen += ["--vault-password-file=%s" % path for path in context.CLIARGS.get("vault_password_files") or ()]
-    chosen += ["--extra-vars=%s" % text for text in context.CLIARGS.get("extra_vars") or ()]
-    chosen += ["--%s=%s" % (option, context.CLIARGS[name]) for option, name in CONNECTS.items() if context.CLIARGS.get(name)]
-    chosen += ["--become"] if context.CLIARGS.get("become") else []
-    command = [sys.executable, "-m", "ansible", "playbook", *chosen, playbook]
+    options = ["--inventory=%s" % path for path in context.CLIARGS.get("inventory") or ()]
+    options += ["--vault-id=%s" % name for name in context.CLIARGS.get("vault_ids") or ()]
+    options += ["--vault-password-file=%s" % path for path in context.CLIARGS.get("vault_password_files") or ()]
+    options += ["--extra-vars=%s" % text for text in context.CLIARGS.get("extra_vars") or ()]
+    options += ["--%s=%s" % (option, context.CLIARGS[name]) for option, name in CONNECTS.items() if context.CLIARGS.get(name)]
+    options += ["--become"] if context.CLIARGS.get("become") else []
+    command = [sys.executable, "-m", "ansible", "playbook", *options, playbook]
     process = subprocess.Popen(
         command,
-        # In YAML format, texts keep their line breaks, which PROBLEM needs.
+        # In YAML format, strings keep line breaks, which PROBLEM needs.
         env={**os.environ, "HORAEDB_PROGRESS_SUPPORT": "false", "HORAEDB_PROGRESS_MISSING": "0", "ANSIBLE_CALLBACK_RESULT_FORMAT": "yaml"},
         # Without a terminal, nothing can prompt for a password.
         stdin=subprocess.DEVNULL,

@@ -37,7 +37,7 @@ def to_toml(tree: Mapping[str, Any]) -> str:
 def horaemeta_config(topology: Mapping[str, Any], host: str, settings_: Mapping[str, Any] | None = None) -> dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import daemon_config
 
-    return _or_refuse(daemon_config.horaemeta_config, topology, host, settings_)
+    return _render(daemon_config.horaemeta_config, topology, host, settings_)
 
 
 def horaedb_config(
@@ -49,16 +49,16 @@ def horaedb_config(
 ) -> dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import daemon_config
 
-    return _or_refuse(daemon_config.horaedb_config, topology, host, settings_, object_store, wal)
+    return _render(daemon_config.horaedb_config, topology, host, settings_, object_store, wal)
 
 
 def keeper_config(topology: Mapping[str, Any], host: str, spec: Mapping[str, Any]) -> dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import keeper_config as render
 
-    return _or_refuse(render.keeper_config, topology, host, plain(spec))
+    return _render(render.keeper_config, topology, host, plain(spec))
 
 
-def _or_refuse(function: Callable[..., dict[str, Any]], topology: Mapping[str, Any], *args: Any) -> dict[str, Any]:
+def _render(function: Callable[..., dict[str, Any]], topology: Mapping[str, Any], *args: Any) -> dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 
     try:
@@ -71,7 +71,7 @@ def service_unit(spec: Mapping[str, Any]) -> str:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import systemd_unit
 
     try:
-        # Values from -e are texts.
+        # Values from -e are strings.
         typed = {name: _TYPES[name](value) if name in _TYPES else value for name, value in plain(spec).items()}
         return systemd_unit.service_unit(**typed)
     except (AttributeError, TypeError, ValueError) as error:
@@ -116,9 +116,9 @@ def _failure_message(result: Mapping[str, Any]) -> Any:
 
 def storage_hosts(hosts: list[str], hostvars: Mapping[str, Any], skip: Any = False) -> list[str]:
     """Return the hosts that preflight has validated, if any data node has remote storage."""
-    here = [host for host in hosts if role_results.result(hostvars, host, "preflight_result")]
-    remote = any(role_results.result(hostvars, host, "preflight_result").get("remote") for host in here)
-    return here if remote and not boolean(skip) else []
+    checked_hosts = [host for host in hosts if role_results.result(hostvars, host, "preflight_result")]
+    remote = any(role_results.result(hostvars, host, "preflight_result").get("remote") for host in checked_hosts)
+    return checked_hosts if remote and not boolean(skip) else []
 
 
 def _hosts_of_plan(hosts: list[str], hostvars: Mapping[str, Any], step: str) -> list[str]:
@@ -140,13 +140,18 @@ def repair_hosts(hosts: list[str], hostvars: Mapping[str, Any], asked: Any = Fal
     if asked == "plan":
         asked, only_look = only_look, False
     results = {host: role_results.result(hostvars, host, "preflight_result") for host in hosts}
-    here = [host for host in hosts if results[host]]
-    forbidden = any(not boolean(role_results.value(hostvars, host, "horaedb_repair", True)) for host in here)
-    states = [role_results.result(hostvars, host, "preflight_host").get("state") or {} for host in here]
-    static = any((results[host].get("topology") or {}).get("topology_type") == "static" for host in here)
-    down = static and not boolean(only_look) and not any(results[host].get("lives") for host in here) and any(state.get("node_holds") for state in states)
-    wanted = boolean(asked) or (not forbidden and (down or any(results[host].get("lost") for host in here)))
-    return here[:1] if wanted else []
+    checked_hosts = [host for host in hosts if results[host]]
+    forbidden = any(not boolean(role_results.value(hostvars, host, "horaedb_repair", True)) for host in checked_hosts)
+    states = [role_results.result(hostvars, host, "preflight_host").get("state") or {} for host in checked_hosts]
+    static = any((results[host].get("topology") or {}).get("topology_type") == "static" for host in checked_hosts)
+    down = (
+        static
+        and not boolean(only_look)
+        and not any(results[host].get("lives") for host in checked_hosts)
+        and any(state.get("node_holds") for state in states)
+    )
+    needs_repair = boolean(asked) or (not forbidden and (down or any(results[host].get("lost") for host in checked_hosts)))
+    return checked_hosts[:1] if needs_repair else []
 
 
 def maintenance_order(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], with_members: Any = True) -> list[str]:
@@ -165,20 +170,20 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
     from datetime import datetime, timedelta
     from itertools import permutations
 
-    def written(source: Mapping[str, Any]) -> datetime:
+    def written_at(source: Mapping[str, Any]) -> datetime:
         return datetime.strptime(source["changed"], "%Y-%m-%dT%H:%M:%SZ")
 
-    found = [(host, source) for host in hosts for source in plain(role_results.result(hostvars, host, registered)).get("sources", ())]
-    found.sort(key=lambda pair: pair[1]["revision"], reverse=True)
-    names = {host if source["kind"] == "database" else "%s:%s" % (host, source["path"]): (host, source) for host, source in found}
-    begin = "horaemeta_restore_from is %s, and there is no such source" % wanted if wanted else "horaemeta_restore_from isn't set"
+    sources = [(host, source) for host in hosts for source in plain(role_results.result(hostvars, host, registered)).get("sources", ())]
+    sources.sort(key=lambda pair: pair[1]["revision"], reverse=True)
+    names = {host if source["kind"] == "database" else "%s:%s" % (host, source["path"]): (host, source) for host, source in sources}
+    problem = "horaemeta_restore_from is %s, and there is no such source" % wanted if wanted else "horaemeta_restore_from isn't set"
     if wanted == "newest" and names:
         # A restore reduces the number of changes. Only snapshots show this, because a database is written at each start. Snapshots that the members
         # took at the same time may also differ.
-        pairs = permutations([source for _host, source in found if source["kind"] == "snapshot"], 2)
-        fewer = any(late["revision"] < early["revision"] and written(late) - written(early) > timedelta(minutes=1) for early, late in pairs)
-        wanted = None if fewer else next(iter(names))
-        begin = "a later snapshot has fewer changes than an earlier one, as after a restore, so `newest` is ambiguous"
+        pairs = permutations([source for _host, source in sources if source["kind"] == "snapshot"], 2)
+        is_ambiguous = any(late["revision"] < early["revision"] and written_at(late) - written_at(early) > timedelta(minutes=1) for early, late in pairs)
+        wanted = None if is_ambiguous else next(iter(names))
+        problem = "a later snapshot has fewer changes than an earlier one, as after a restore, so `newest` is ambiguous"
     if wanted in names:
         return {"host": names[wanted][0], "path": names[wanted][1]["path"], "refusal": ""}
     before, colon, _path = (wanted or "").partition(":")
@@ -187,37 +192,37 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
         # Make the path absolute, because `copy` would search in the role.
         return {"host": "", "path": os.path.join(os.environ.get("PWD", ""), os.path.expanduser(wanted or "")), "refusal": ""}
     if not names:
-        why = "no member has anything to restore from. No host has been touched."
-        return {"host": "", "path": "", "refusal": why + " Name a snapshot on the controller with -e horaemeta_restore_from=PATH"}
+        reason = "no member has anything to restore from. No host has been touched."
+        return {"host": "", "path": "", "refusal": reason + " Name a snapshot on the controller with -e horaemeta_restore_from=PATH"}
     lines = [
         "  -e horaemeta_restore_from=%s    revision %d, %d keys, written %s" % (name, source["revision"], source["keys"], source["changed"])
         for name, (_host, source) in names.items()
     ]
-    end = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"
+    other_options = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"
     # The journal keeps only the first line.
-    headline = "%s. No host has been touched." % begin
+    headline = "%s. No host has been touched." % problem
     advice = "Run the playbook again with one of these options. The source with the most changes comes first:"
-    return {"host": "", "path": "", "refusal": "\n".join([headline, advice, *lines, end])}
+    return {"host": "", "path": "", "refusal": "\n".join([headline, advice, *lines, other_options])}
 
 
 def hosts_of_other_groups(groups: Mapping[str, list[str]], members: str, nodes: str) -> list[dict[str, str]]:
     """Map the hosts of `horaemeta_group` and `horaedb_group` to the groups that the playbooks use. Raises an error if those contain other hosts."""
-    found: list[dict[str, str]] = []
-    for ours, variable, named in (("horaemeta", "horaemeta_group", members), ("horaedb", "horaedb_group", nodes)):
+    additions: list[dict[str, str]] = []
+    for group, variable, custom_group in (("horaemeta", "horaemeta_group", members), ("horaedb", "horaedb_group", nodes)):
         # Preflight refuses an empty variable.
-        if not named or named == ours:
+        if not custom_group or custom_group == group:
             continue
-        wanted, there = groups.get(str(named), []), groups.get(ours, [])
-        if not wanted:
-            raise AnsibleFilterError("%s is %s, and no host is in a group of that name. Correct the variable, or the inventory." % (variable, named))
-        others = [host for host in there if host not in wanted]
+        custom_hosts, group_hosts = groups.get(str(custom_group), []), groups.get(group, [])
+        if not custom_hosts:
+            raise AnsibleFilterError("%s is %s, and no host is in a group of that name. Correct the variable, or the inventory." % (variable, custom_group))
+        others = [host for host in group_hosts if host not in custom_hosts]
         if others:
             raise AnsibleFilterError(
                 "%s is %s, and the group %s has other hosts as well (%s), which the playbooks would treat as hosts of this cluster. Rename that group."
-                % (variable, named, ours, ", ".join(others))
+                % (variable, custom_group, group, ", ".join(others))
             )
-        found += [{"host": host, "group": ours} for host in wanted if host not in there]
-    return found
+        additions += [{"host": host, "group": group} for host in custom_hosts if host not in group_hosts]
+    return additions
 
 
 def read_assignment(path: str) -> dict[str, Any]:

@@ -50,10 +50,10 @@ def preflight_report(hosts: Sequence[str], hostvars: Mapping[str, Any], survey: 
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_survey, open_ports, preflight_text
 
     surveys = {host: host_survey.parse(output.output_of(hostvars[host][survey])) for host in hosts}
-    tried = plain(connections)
+    results = plain(connections)
     unprotected = open_ports.findings_of_preflight(hosts, hostvars)
-    findings = [asdict(finding) for finding in preflight_text.findings(surveys, tried, unprotected)]
-    text = "\n".join(preflight_text.lines(surveys, tried, unprotected))
+    findings = [asdict(finding) for finding in preflight_text.findings(surveys, results, unprotected)]
+    text = "\n".join(preflight_text.lines(surveys, results, unprotected))
     return {"text": text, "findings": findings, "passed": all(finding["severity"] != ERROR for finding in findings)}
 
 
@@ -62,8 +62,8 @@ def report_command(topology: Mapping[str, Any], host: str, since: str) -> str:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_report
 
     model = Topology.from_dict(plain(topology))
-    daemons = [one for one in (model.member(host), model.node(host)) if one]
-    return host_report.command([path for one in daemons for name, path in one.directories.items() if name.endswith("_log_dir")], since)
+    daemons = [daemon for daemon in (model.member(host), model.node(host)) if daemon]
+    return host_report.command([path for daemon in daemons for name, path in daemon.directories.items() if name.endswith("_log_dir")], since)
 
 
 def without_secrets(text: str, variables: Any = ()) -> str:
@@ -72,8 +72,8 @@ def without_secrets(text: str, variables: Any = ()) -> str:
     return Redactor([*secrets_in(plain(variables))]).mask(str(text))
 
 
-def _told(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Convert exceptions because of wrong input to an AnsibleFilterError."""
+def _with_filter_errors(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Convert exceptions caused by wrong input to an AnsibleFilterError."""
 
     def call(*arguments: Any) -> Any:
         try:
@@ -87,4 +87,4 @@ def _told(function: Callable[..., Any]) -> Callable[..., Any]:
 class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         functions = (status_command, status_page, preflight_command, preflight_report, report_command, without_secrets)
-        return {function.__name__: _told(function) for function in functions}
+        return {function.__name__: _with_filter_errors(function) for function in functions}

@@ -122,21 +122,23 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         hosts: Hosts = {}
         members = Etcd(Place(url.rstrip("/")), client).members()
         for member in members:
-            urls = [one.rstrip("/") for one in member.client_urls]
+            urls = [client_url.rstrip("/") for client_url in member.client_urls]
             groups = ["horaemeta", *(["horaemeta_leader"] if leader in urls else [])]
-            at = _reached([str(urlsplit(one).hostname) for one in (*urls, *member.peer_urls)], address, len(members) == 1, "member " + member.name)
-            hosts[member.name or "%x" % member.id] = {"groups": groups, "variables": {"ansible_host": at, "horaemeta_learner": member.learner}}
+            member_host = _reached(
+                [str(urlsplit(member_url).hostname) for member_url in (*urls, *member.peer_urls)], address, len(members) == 1, "member " + member.name
+            )
+            hosts[member.name or "%x" % member.id] = {"groups": groups, "variables": {"ansible_host": member_host, "horaemeta_learner": member.learner}}
         shards: dict[str, list[int]] = {}
         for shard, nodes in sorted(meta.shard_nodes(self.get_option("cluster")).items()):
             for node in nodes:
                 shards.setdefault(node, []).append(shard)
-        for node, held in shards.items():
+        for node, node_shards in shards.items():
             host, _colon, port = node.rpartition(":")
             host = _reached([host], address, len(members) == 1, "data node " + node)
-            same = next((name for name, entry in hosts.items() if entry["variables"]["ansible_host"] == host), host)
-            entry = hosts.setdefault(same, {"groups": [], "variables": {"ansible_host": host}})
+            inventory_name = next((name for name, entry in hosts.items() if entry["variables"]["ansible_host"] == host), host)
+            entry = hosts.setdefault(inventory_name, {"groups": [], "variables": {"ansible_host": host}})
             entry["groups"].append("horaedb")
-            entry["variables"].update(horaedb_grpc_port=int(port), horaedb_shards=held, horaedb_registered_as=node)
+            entry["variables"].update(horaedb_grpc_port=int(port), horaedb_shards=node_shards, horaedb_registered_as=node)
         # Members that don't answer delay every command by 1 s at most.
         client = Client(min(1.0, client.left()))
         requests = {member.name: partial(_version, member.client_urls[0], client) for member in members if member.name and member.client_urls}
@@ -146,21 +148,21 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
 
 
 def _version(url: str, client: Client) -> str:
-    """Return the member's etcd version, or an empty text if it doesn't answer."""
+    """Return the member's etcd version, or an empty string if it doesn't answer."""
     try:
         return Etcd(Place(url.rstrip("/")), client).status().version
     except CallFailed:
         return ""
 
 
-def _reached(names: Sequence[str], address: str, only: bool, who: str) -> str:
+def _reached(names: Sequence[str], address: str, is_single_member: bool, label: str) -> str:
     """Return the first address that is reachable from another machine. Upstream's defaults are not: 0.0.0.0 and 127.0.0.1.
 
     address: the address of the queried member. It is also the address of a single member.
     """
     reachable = next((name for name in names if not _is_local(name)), None)
-    if reachable is None and not only and not _is_local(address):
-        raise AnsibleParserError("%s advertises the address %s, which can't be used from here. Correct its configuration." % (who, names[0]))
+    if reachable is None and not is_single_member and not _is_local(address):
+        raise AnsibleParserError("%s advertises the address %s, which can't be used from here. Correct its configuration." % (label, names[0]))
     return reachable or address
 
 

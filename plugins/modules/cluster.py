@@ -105,9 +105,9 @@ def main() -> None:
             if params[count] < 1:
                 raise ValueError("%s must be 1 or more" % count)
         topology, timeout = options.topology_of(params), params["request_timeout"]
-        wanted = ClusterEntry(params["name"], params["node_count"], params["shard_total"], params["topology_type"], params["batch_size"])
+        entry = ClusterEntry(params["name"], params["node_count"], params["shard_total"], params["topology_type"], params["batch_size"])
         meta = leader.client_of(topology, leader.leader_host(topology, timeout), timeout)
-        changed = cluster_entry.ensure(meta, wanted, module.check_mode)
+        changed = cluster_entry.ensure(meta, entry, module.check_mode)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except (CallFailed, leader.SchedulingRefused) as error:

@@ -239,8 +239,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.operation_
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
 
-def gate_of(params: dict, topology: Topology, dry: bool) -> verify.Gate:
-    """Raises ValueError with a sentence."""
+def gate_of(params: dict, topology: Topology, check_mode: bool) -> verify.Gate:
+    """Build the gate. Raises ValueError."""
     if params["scope"] != verify.CLUSTER:
         for option in ("expect", "prove", "record"):
             if params[option]:
@@ -262,7 +262,7 @@ def gate_of(params: dict, topology: Topology, dry: bool) -> verify.Gate:
         params["without"],
         tuple(params["later"]),
         params["request_timeout"],
-        dry,
+        check_mode,
         tuple(params["away"]),
         params["settled"],
     )
@@ -302,13 +302,13 @@ def record(module: AnsibleModule, gate: verify.Gate, passed: verify.Passed) -> d
     if gave_away:
         return {}
     cluster = passed.seen.cluster
-    wanted, found = verify.assignment_of(gate.topology, passed.seen), cluster.record if cluster else None
-    if wanted == found:
+    current, recorded = verify.assignment_of(gate.topology, passed.seen), cluster.record if cluster else None
+    if current == recorded:
         return {}
     if not module.check_mode:
-        verify.write_record(gate.topology, passed.seen, wanted, gate.request_timeout)
+        verify.write_record(gate.topology, passed.seen, current, gate.request_timeout)
     key = assignment.key(gate.topology.cluster)
-    before, after = ("" if a is None else a.to_json(indent=1) + "\n" for a in (found, wanted if cluster else None))
+    before, after = ("" if a is None else a.to_json(indent=1) + "\n" for a in (recorded, current if cluster else None))
     return {
         "changed": True,
         "record_written": True,

@@ -206,8 +206,8 @@ def main() -> None:
     except spec.Refused as refused:
         result.update(result_of(refused), failed=True)
     except OSError as error:
-        where = error.filename or "the host"
-        result.update(failed=True, msg="%s: %s. The previous version is still in place. Run the same command again." % (where, error.strerror))
+        location = error.filename or "the host"
+        result.update(failed=True, msg="%s: %s. The previous version is still in place. Run the same command again." % (location, error.strerror))
     # Ansible's default result contains every option, including the configurations.
     result["invocation"] = {}
     if result.get("failed"):

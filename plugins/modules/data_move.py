@@ -117,7 +117,7 @@ def main() -> None:
     )
     params = module.params
     try:
-        moves = [(one["source"], one["target"]) for one in params["directories"]]
+        moves = [(directory["source"], directory["target"]) for directory in params["directories"]]
         data_move.refuse(moves)
         left = data_move.unused(moves, params["paths"])
         if module.check_mode:
@@ -127,15 +127,15 @@ def main() -> None:
                 module.exit_json(changed=data_move.copy_ahead(moves), left=left)
             with locked(os.path.join(params["root"], ".lock"), work_lock.PATIENCE, create=False):
                 moved = data_move.move(moves)
-                given = data_move.give(params["paths"], params["user"])
+                owner_changed = data_move.give(params["paths"], params["user"])
     except Failure as error:
         module.fail_json(**result_of(error))
     except OSError as error:
         # The error of a write without free space contains no file name.
-        module.fail_json(msg="%s: %s" % (error.filename or " or ".join(one["target"] for one in params["directories"]), error.strerror))
+        module.fail_json(msg="%s: %s" % (error.filename or " or ".join(directory["target"] for directory in params["directories"]), error.strerror))
     except KeyError:
         module.fail_json(msg="there is no user %s" % params["user"])
-    module.exit_json(changed=moved or given, left=left)
+    module.exit_json(changed=moved or owner_changed, left=left)
 
 
 if __name__ == "__main__":

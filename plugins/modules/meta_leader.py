@@ -174,15 +174,15 @@ def main() -> None:
         topology = api_options.topology_of(params)
         if params["state"] == "cured":
             module.exit_json(**cured(module, HungMember(topology, params["host"], SystemdUnit(module), params["request_timeout"])))
-        wish = transfer.Wish(topology, params["state"], params["host"], params["request_timeout"])
-        moved = wish.predict() if module.check_mode else wish.fulfil(params["timeout"] or transfer.TIMEOUT)
+        request = transfer.Wish(topology, params["state"], params["host"], params["request_timeout"])
+        move = request.predict() if module.check_mode else request.fulfil(params["timeout"] or transfer.TIMEOUT)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except TransferRefused as error:
         module.fail_json(**result_of(error))
-    changed = moved.before != moved.after
-    diff = {"before": "leader: %s\n" % moved.before, "after": "leader: %s\n" % moved.after} if changed else {}
-    module.exit_json(changed=changed, leader=moved.after, previous=moved.before, elapsed=round(moved.elapsed, 1), msg=moved.why, diff=diff)
+    changed = move.before != move.after
+    diff = {"before": "leader: %s\n" % move.before, "after": "leader: %s\n" % move.after} if changed else {}
+    module.exit_json(changed=changed, leader=move.after, previous=move.before, elapsed=round(move.elapsed, 1), msg=move.why, diff=diff)
 
 
 if __name__ == "__main__":

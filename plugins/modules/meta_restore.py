@@ -149,15 +149,15 @@ def main() -> None:
     try:
         if params["state"] == "listed":
             member_data.refuse_a_quorum(Etcd(member.etcd, Client(params["request_timeout"])), member.host)
-            found, unreadable = member_data.sources(member.data_dir, params["snapshot_dir"], params["etcdctl"], run)
+            sources, unreadable = member_data.sources(member.data_dir, params["snapshot_dir"], params["etcdctl"], run)
             for sentence in unreadable:
                 module.warn(sentence)
-            result["sources"] = [source.to_dict() for source in found]
+            result["sources"] = [source.to_dict() for source in sources]
         elif params["state"] == "staged" and not module.check_mode:
-            peers = ",".join("%s=%s" % (one.name, one.peer_url) for one in topology.members)
-            wanted = member_data.RestoredMember(member.name, member.peer_url, peers, "restored-%s" % params["time"])
+            peers = ",".join("%s=%s" % (peer.name, peer.peer_url) for peer in topology.members)
+            restored_member = member_data.RestoredMember(member.name, member.peer_url, peers, "restored-%s" % params["time"])
             nodes = [node.name for node in topology.nodes]
-            member_data.stage(member.data_dir, params["source"], nodes, wanted, params["etcdctl"], run, topology.static)
+            member_data.stage(member.data_dir, params["source"], nodes, restored_member, params["etcdctl"], run, topology.static)
         elif params["state"] == "renumbered":
             result["changed"] = not module.check_mode and table_numbers.skip(topology, member.data_dir, params["request_timeout"])
             result["unfinished"] = table_numbers.unfinished(member.data_dir)

@@ -116,7 +116,7 @@ def main() -> None:
         topology = options.topology_of(module.params)
         member = topology.member(module.params["host"])
         if member is None:
-            members = ", ".join(one.host for one in topology.members)
+            members = ", ".join(other.host for other in topology.members)
             raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (module.params["host"], members))
     except ValueError as error:
         module.fail_json(**wrong_option(error))
@@ -128,7 +128,7 @@ def main() -> None:
         # Finds out which of two ports answers after a change. It doesn't use the health check, which needs a quorum.
         revision, keys = etcd.status().revision, etcd.count()
         size = etcd_snapshot.save(etcd.url, folder, name)
-        taken = snapshots.TakenSnapshot(journal.text_of(journal.now()), member.host, size)
+        snapshot = snapshots.TakenSnapshot(journal.text_of(journal.now()), member.host, size)
         removed = [os.path.join(folder, old) for old in etcd_snapshot.spare(os.listdir(folder), keep)]
         for path in removed:
             os.unlink(path)
@@ -137,7 +137,7 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg="the snapshot couldn't be written to %s (horaemeta_snapshot_dir): %s" % (folder, error.strerror))
     try:
-        snapshots.note(topology, taken, module.params["request_timeout"])
+        snapshots.note(topology, snapshot, module.params["request_timeout"])
     except CallFailed as error:
         module.warn("the snapshot is complete, but horaedb.cluster.status won't show it: %s" % error)
     module.exit_json(changed=True, snapshot=os.path.join(folder, name), size=size, revision=revision, keys=keys, removed=removed)

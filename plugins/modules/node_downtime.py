@@ -109,20 +109,20 @@ def main() -> None:
     begins = params["state"] == "begun"
     try:
         clock = journal.clock(params["now"])
-        wanted = downtime.Downtime(journal.text_of(clock()), params["who"], params["by_hand"]) if begins else None
+        new_record = downtime.Downtime(journal.text_of(clock()), params["who"], params["by_hand"]) if begins else None
         topology = options.topology_of(params)
         if topology.node(params["host"]) is None:
             raise ValueError("host %s has no data node; they are on %s" % (params["host"], ", ".join(n.host for n in topology.nodes)))
         if module.check_mode:
-            noted = downtime.noted(topology, params["host"], params["request_timeout"])
+            previous = downtime.noted(topology, params["host"], params["request_timeout"])
         else:
-            noted = record_downtime(topology, params["host"], wanted, params["request_timeout"])
+            previous = record_downtime(topology, params["host"], new_record, params["request_timeout"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except CallFailed as error:
         module.fail_json(**result_of(error))
-    record = noted or wanted
-    lines = ["%s: %s\n" % (params["host"], one) if one else "" for one in (noted, (noted or wanted) if begins else None)]
+    record = previous or new_record
+    lines = ["%s: %s\n" % (params["host"], entry) if entry else "" for entry in (previous, (previous or new_record) if begins else None)]
     module.exit_json(
         changed=lines[0] != lines[1],
         since=record.since if record else None,

@@ -190,22 +190,22 @@ UNREACHED = (
 def acquire_lock(module: AnsibleModule, topology: Topology, operation: Operation) -> dict:
     """Read the cluster and acquire the lock. The state of the cluster determines where the lock is."""
     params = module.params
-    seen = settled(topology, params["request_timeout"], params["settle"])
-    found = {"observation": seen.to_dict(), "topology": topology.to_dict()}
+    observation = settled(topology, params["request_timeout"], params["settle"])
+    result = {"observation": observation.to_dict(), "topology": topology.to_dict()}
     lock = OperationLock(topology, params["request_timeout"])
     if module.check_mode:
         try:
-            lock.refuse_others(operation, seen.lives, params["take_over"])
+            lock.refuse_others(operation, observation.lives, params["take_over"])
         except operation_lock.Held as held:
             module.warn("without --check, this run would be refused: %s" % held)
-        return {**found, "operation": operation.to_dict(), "msg": "check mode acquires no lock"}
-    held = lock.acquire_lock(operation, seen.lives, params["ttl"], params["take_over"])
+        return {**result, "operation": operation.to_dict(), "msg": "check mode acquires no lock"}
+    held = lock.acquire_lock(operation, observation.lives, params["ttl"], params["take_over"])
     # Data nodes that are down may return at any time from now on. The other nodes have their shards and would return them.
-    if seen.leader:
-        moved_shards.note_return(topology, seen.silent_nodes, params["request_timeout"], Patience())
+    if observation.leader:
+        moved_shards.note_return(topology, observation.silent_nodes, params["request_timeout"], Patience())
     # No table is reachable until another member leads, so move the leadership now. The hung member is ended on its own host after preflight.
-    handed_on = Cure(topology, params["request_timeout"]).act(seen) if seen.hung else None
-    return {**found, "operation": held.to_dict(), "msg": "; ".join(filter(None, ["%s begins" % held.what, handed_on]))}
+    transfer_note = Cure(topology, params["request_timeout"]).act(observation) if observation.hung else None
+    return {**result, "operation": held.to_dict(), "msg": "; ".join(filter(None, ["%s begins" % held.what, transfer_note]))}
 
 
 def renew_or_release_lock(module: AnsibleModule, topology: Topology, operation: Operation, clock: Callable[[], datetime]) -> dict:
@@ -224,10 +224,10 @@ def renew_or_release_lock(module: AnsibleModule, topology: Topology, operation: 
     return dict(result, msg=ending(operation, params, FREE if free else TAKEN_OVER))
 
 
-def ending(operation: Operation, params: dict, lock: str) -> str:
+def ending(operation: Operation, params: dict, lock_message: str) -> str:
     if params["result"] == journal.OK:
         return "%s is done" % operation.what
-    return journal.epilogue(operation, params["reason"], params["before"], params["after"], lock)
+    return journal.epilogue(operation, params["reason"], params["before"], params["after"], lock_message)
 
 
 def main() -> None:

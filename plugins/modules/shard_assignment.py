@@ -215,49 +215,49 @@ def result_fields(repair: Repair, plan: Plan, proposal) -> dict:
     }
 
 
-def view_of(seen: Observation) -> str:
-    view = (seen.cluster.view if seen.cluster else None) or {}
-    entry = seen.cluster.entry if seen.cluster else None
+def view_of(observation: Observation) -> str:
+    view = (observation.cluster.view if observation.cluster else None) or {}
+    entry = observation.cluster.entry if observation.cluster else None
     head = "topology type: %s\n" % (entry.topology_type if entry else "unknown")
     return head + "".join("shard %d: %s\n" % (shard, ", ".join(names)) for shard, names in sorted(view.items()))
 
 
-def predicted(seen: Observation, plan: Plan) -> str:
+def predicted(observation: Observation, plan: Plan) -> str:
     lost = "".join("shard %d: %s\n" % (shard, plan.wanted.get(shard, host)) for shard, host in plan.lost.items())
-    lines = sorted((view_of(seen) + lost).splitlines()[1:], key=lambda line: int(line.split()[1].rstrip(":")))
+    lines = sorted((view_of(observation) + lost).splitlines()[1:], key=lambda line: int(line.split()[1].rstrip(":")))
     return "\n".join(["topology type: %s" % plan.topology_type, *lines, ""])
 
 
 def run(module: AnsibleModule, repair: Repair) -> dict:
     state = module.params["state"]
-    seen, plan, proposal, misplaced = evidence.plan(repair, by_host(module.params["evidence"]), module.params["from_evidence"], module.warn)
+    observation, plan, proposal, misplaced = evidence.plan(repair, by_host(module.params["evidence"]), module.params["from_evidence"], module.warn)
     result = dict(result_fields(repair, plan, proposal), changed=False, msg="; ".join(plan.lines(repair.topology)))
     if state == "planned":
         return result
-    wanted = plan.pending if state == "restored" else plan.dynamic_left
+    has_work = plan.pending if state == "restored" else plan.dynamic_left
     # Without check mode, ending an interrupted repair may remove some of the refusals.
     if state == "restored" and (misplaced or (module.check_mode and plan.refusals)):
         raise NotRestored("\n  ".join(["no shard can be restored:", *plan.refusals]))
     if module.check_mode:
-        after = predicted(seen, plan) if state == "restored" else view_of(seen).replace("dynamic", "static", 1)
-        put_back = result["lost"] if state == "restored" else {}
-        return dict(result, changed=wanted, restored=put_back, diff=_diff(view_of(seen), after, wanted))
+        after = predicted(observation, plan) if state == "restored" else view_of(observation).replace("dynamic", "static", 1)
+        restored = result["lost"] if state == "restored" else {}
+        return dict(result, changed=has_work, restored=restored, diff=_diff(view_of(observation), after, has_work))
     # A module continues after its controller was killed, and two repairs at the same time would interfere.
     with work_lock.alone():
-        return carried_out(repair, seen, result, state)
+        return carried_out(repair, observation, result, state)
 
 
-def carried_out(repair: Repair, seen: Observation, result: dict, state: str) -> dict:
+def carried_out(repair: Repair, observation: Observation, result: dict, state: str) -> dict:
     if state == "static":
         changed = repair.end_cut_off()
         message = "; ".join(repair.notes) or "there is no interrupted repair"
-        return dict(result, changed=changed, msg=message, **_after(repair, seen, changed))
+        return dict(result, changed=changed, msg=message, **_diff_result(repair, observation, changed))
     restored = repair.restore()
     changed = bool(restored.shards or restored.notes)
     names = {str(shard): host for shard, host in restored.shards.items()}
-    back = ["%s restored after %.0f s" % (repair_plan.are(list(restored.shards)), restored.elapsed)] if restored.shards else []
-    message = "; ".join([*back, *restored.notes]) or "no shard is forgotten"
-    return dict(result, changed=changed, restored=names, msg=message, **_after(repair, seen, changed))
+    summary = ["%s restored after %.0f s" % (repair_plan.are(list(restored.shards)), restored.elapsed)] if restored.shards else []
+    message = "; ".join([*summary, *restored.notes]) or "no shard is forgotten"
+    return dict(result, changed=changed, restored=names, msg=message, **_diff_result(repair, observation, changed))
 
 
 def renamed(module: AnsibleModule, topology: Topology) -> dict:
@@ -270,8 +270,8 @@ def renamed(module: AnsibleModule, topology: Topology) -> dict:
     return {"changed": changed, "msg": text if changed else "the name is already %s" % node.name, "lost": dict.fromkeys(map(str, shards), node.host)}
 
 
-def _after(repair: Repair, seen: Observation, changed: bool) -> dict:
-    return {"diff": _diff(view_of(seen), view_of(repair.plan()[0]), changed)} if changed else {}
+def _diff_result(repair: Repair, observation: Observation, changed: bool) -> dict:
+    return {"diff": _diff(view_of(observation), view_of(repair.plan()[0]), changed)} if changed else {}
 
 
 def _diff(before: str, after: str, changed: bool) -> dict:
@@ -295,11 +295,11 @@ def main() -> None:
     params = module.params
     try:
         topology = options.topology_of(params)
-        given = repair_plan.given(topology, params["shards"])
+        assignment = repair_plan.given(topology, params["shards"])
         by_host(params["evidence"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))
-    repair = Repair(topology, given, params["timeout"], params["request_timeout"])
+    repair = Repair(topology, assignment, params["timeout"], params["request_timeout"])
     try:
         result = renamed(module, topology) if params["state"] == "renamed" else run(module, repair)
     except ValueError as error:

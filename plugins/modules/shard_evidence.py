@@ -109,16 +109,16 @@ def main() -> None:
         mutually_exclusive=[("topology", "paths")],
         supports_check_mode=True,
     )
-    found = {}
+    paths_by_shard = {}
     try:
         for folder in folders(module.params):
             for shard, paths in disk_shards.on_disk(folder).items():
-                found.setdefault(shard, []).extend(paths)
+                paths_by_shard.setdefault(shard, []).extend(paths)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except (disk_shards.DiskEmpty, disk_shards.DiskUnreadable) as error:
         module.fail_json(**result_of(error))
-    module.exit_json(changed=False, shards=sorted(found), found={str(shard): paths for shard, paths in found.items()})
+    module.exit_json(changed=False, shards=sorted(paths_by_shard), found={str(shard): paths for shard, paths in paths_by_shard.items()})
 
 
 if __name__ == "__main__":

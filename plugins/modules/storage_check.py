@@ -164,20 +164,20 @@ def remote(table: dict, *local: str) -> bool:
 
 def look(module: AnsibleModule) -> dict:
     store, wal, timeout = module.params["object_store"] or {}, module.params["wal"] or {}, module.params["timeout"]
-    found = {"store": "", "wal": "", "holds": None, "owner": None, "topics": None, "kafka": None}
+    storage = {"store": "", "wal": "", "holds": None, "owner": None, "topics": None, "kafka": None}
     findings = []
     if remote(store, "Local"):
-        tried = object_store_checks.attempt(store, module.params["environment"] or {}, not module.check_mode, timeout)
-        findings += tried.findings
-        found.update(store=object_store_checks.place_of(store), holds=tried.holds, owner=tried.owner)
+        store_result = object_store_checks.attempt(store, module.params["environment"] or {}, not module.check_mode, timeout)
+        findings += store_result.findings
+        storage.update(store=object_store_checks.place_of(store), holds=store_result.holds, owner=store_result.owner)
     if remote(wal, "Local", "RocksDB"):
-        results = wal_checks.attempt(wal, timeout)
-        findings += results.findings
-        found.update(wal=wal_checks.place_of(wal), topics=results.topics, kafka=results.kafka)
+        wal_result = wal_checks.attempt(wal, timeout)
+        findings += wal_result.findings
+        storage.update(wal=wal_checks.place_of(wal), topics=wal_result.topics, kafka=wal_result.kafka)
     for table, name in ((store, "horaedb_object_store.data_dir"), (wal, "horaedb_wal.data_dir")):
         if table.get("data_dir") and not remote(table, "Local", "RocksDB"):
             findings += directory_checks.attempt(str(table["data_dir"]), name)
-    return dict(found, findings=[finding.to_dict() for finding in findings])
+    return dict(storage, findings=[finding.to_dict() for finding in findings])
 
 
 def main() -> None:
@@ -198,13 +198,13 @@ def main() -> None:
     if params["claim"] is not None:
         claim(module)
     storage = look(module)
-    here = (platform.node(),)
-    found = [Finding(**dict(one, hosts=here)) for one in storage["findings"]]
+    this_host = (platform.node(),)
+    findings = [Finding(**dict(finding, hosts=this_host)) for finding in storage["findings"]]
     if params["refuse"]:
-        for warning in warnings(found):
+        for warning in warnings(findings):
             module.warn(warning.sentence())
-        if errors(found):
-            module.fail_json(msg=report(errors(found)), storage=storage, **QUIET)
+        if errors(findings):
+            module.fail_json(msg=report(errors(findings)), storage=storage, **QUIET)
     module.exit_json(changed=False, storage=storage, time=time.time(), **QUIET)
 
 
@@ -213,9 +213,9 @@ def claim(module: AnsibleModule) -> None:
     place = object_store_checks.place_of(store)
     after = owner_mark.to_bytes(module.params["claim"]).decode()
     if not module.check_mode:
-        refused = object_store_checks.claim(store, module.params["environment"] or {}, module.params["claim"], module.params["timeout"])
-        if refused:
-            module.fail_json(msg="%s %s" % (refused.what, refused.change), **QUIET)
+        refusal = object_store_checks.claim(store, module.params["environment"] or {}, module.params["claim"], module.params["timeout"])
+        if refusal:
+            module.fail_json(msg="%s %s" % (refusal.what, refusal.change), **QUIET)
     module.exit_json(changed=True, diff={"before": "", "after": after, "before_header": place, "after_header": place}, **QUIET)
 
 

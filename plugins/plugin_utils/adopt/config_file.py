@@ -53,8 +53,8 @@ def _in_schema_case(table: Table, tree: Mapping[str, Any]) -> dict[str, Any]:
     renamed = {}
     for key, value in tree.items():
         node = nodes.get(key.lower())
-        below = isinstance(node, Table) and isinstance(value, Mapping)
-        renamed[node.name if node else key] = _in_schema_case(node, value) if below else value
+        is_table = isinstance(node, Table) and isinstance(value, Mapping)
+        renamed[node.name if node else key] = _in_schema_case(node, value) if is_table else value
     return renamed
 
 
@@ -62,14 +62,14 @@ def findings(
     daemon: str, text: str, version: str | None, environment: Mapping[str, Any] | None = None, features: Collection[str] = ()
 ) -> list[dict[str, Any]]:
     """Check a file and the environment that overrides it. Raises Unreadable, and ValueError for an invalid version."""
-    judge = check.pick(daemon, version or check.newest(daemon))
-    tree = parsed(judge, text)
+    schema = check.pick(daemon, version or check.newest(daemon))
+    tree = parsed(schema, text)
     problems = [
-        (settings_rules.RULES[problem.kind], problem, line_of(text, problem.path, judge.keys_any_case))
-        for problem in rules.problems(judge, tree, version, environment, features)
+        (settings_rules.RULES[problem.kind], problem, line_of(text, problem.path, schema.keys_any_case))
+        for problem in rules.problems(schema, tree, version, environment, features)
     ]
     problems += [
-        (settings_rules.ENVIRONMENT_RULES[problem.kind], problem, 0) for problem in check.environment_problems(judge, environment or {})
+        (settings_rules.ENVIRONMENT_RULES[problem.kind], problem, 0) for problem in check.environment_problems(schema, environment or {})
     ]
     return [
         {
@@ -85,8 +85,8 @@ def findings(
 
 
 def sentence(finding: Mapping[str, Any], name: str) -> str:
-    where = "%s:%d" % (name, finding["line"]) if finding["line"] else name
-    return ("[%s] %s: %s %s" % (finding["rule"], where, finding["what"], finding["change"])).rstrip()
+    location = "%s:%d" % (name, finding["line"]) if finding["line"] else name
+    return ("[%s] %s: %s %s" % (finding["rule"], location, finding["what"], finding["change"])).rstrip()
 
 
 def line_of(text: str, path: Sequence[Any], any_case: bool = False) -> int:
@@ -105,11 +105,11 @@ def line_of(text: str, path: Sequence[Any], any_case: bool = False) -> int:
                 table = (*table, count[table])
             lines.setdefault(table, number)
         elif key:
-            whole = (*table, *_steps(key.group(1)))
-            for length in range(len(table) + 1, len(whole) + 1):
-                lines.setdefault(whole[:length], number)
+            key_path = (*table, *_steps(key.group(1)))
+            for length in range(len(table) + 1, len(key_path) + 1):
+                lines.setdefault(key_path[:length], number)
     return next((lines[tuple(path[:length])] for length in range(len(path), 0, -1) if tuple(path[:length]) in lines), 0)
 
 
-def _steps(written: str) -> tuple[str, ...]:
-    return tuple(step.strip().strip("\"'") for step in written.split("."))
+def _steps(dotted_key: str) -> tuple[str, ...]:
+    return tuple(step.strip().strip("\"'") for step in dotted_key.split("."))

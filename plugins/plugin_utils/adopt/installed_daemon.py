@@ -54,8 +54,8 @@ esac
 
 def script(daemon: str, unit: str, config: str) -> str:
     """Return the script for /bin/sh. If unit and config are empty, it searches for the running process, then for a unit."""
-    given = (("program", PROGRAMS[daemon]), ("unit", unit), ("config", config))
-    return "\n".join("%s=%s" % (name, shlex.quote(value)) for name, value in given) + _SCRIPT
+    arguments = (("program", PROGRAMS[daemon]), ("unit", unit), ("config", config))
+    return "\n".join("%s=%s" % (name, shlex.quote(value)) for name, value in arguments) + _SCRIPT
 
 
 @dataclass(frozen=True)
@@ -86,9 +86,9 @@ def parse(output: str) -> InstalledDaemon:
     if "hostname" not in values:
         raise ValueError(output)
     unit = values.get("unit_text", "")
-    given = _assignments(values.get("environment_files", "").splitlines())
+    unit_environment = _assignments(values.get("environment_files", "").splitlines())
     for line in _values(unit, "Environment"):
-        given.update(_assignments(_words(line)))
+        unit_environment.update(_assignments(_words(line)))
     environ = _assignments(values.get("environ", "").splitlines())
     return InstalledDaemon(
         config=values.get("config", ""),
@@ -98,8 +98,8 @@ def parse(output: str) -> InstalledDaemon:
         user=values.get("user", "").strip() or (_values(unit, "User") or [""])[-1],
         hostname=values["hostname"].strip(),
         limit_nofile=(_values(unit, "LimitNOFILE") or [""])[-1],
-        environment=environ or given,
-        given=frozenset(given),
+        environment=environ or unit_environment,
+        given=frozenset(unit_environment),
     )
 
 

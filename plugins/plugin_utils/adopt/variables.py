@@ -41,44 +41,44 @@ class Adopted:
 
 def adopted(daemon: str, installed: InstalledDaemon, version: str | None, defaults: Mapping[str, Any], show_secrets: bool) -> Adopted:
     """Convert an installed daemon. `defaults`: the role's defaults. Raises Unreadable for invalid TOML, and ValueError for an invalid version."""
-    judge = check.pick(daemon, version or check.newest(daemon))
-    ours = {**judge.overrides, **judge.environment}
+    schema = check.pick(daemon, version or check.newest(daemon))
+    known_variables = {**schema.overrides, **schema.environment}
     environment = {
         name: value
         for name, value in installed.environment.items()
-        if name != MARK and (name in ours or name in installed.given or name.startswith(("HORAE", "CERESDB_")))
+        if name != MARK and (name in known_variables or name in installed.given or name.startswith(("HORAE", "CERESDB_")))
     }
     findings = config_file.findings(daemon, installed.text, version, environment)
-    maker = _Maker(judge, config_file.parsed(judge, installed.text), environment, show_secrets)
-    useless = [one["path"] for one in findings if one["rule"] == settings_rules.RULES[check.UNKNOWN].id]
-    variables = maker.horaemeta(installed) if daemon == "horaemeta" else maker.horaedb()
+    converter = _Maker(schema, config_file.parsed(schema, installed.text), environment, show_secrets)
+    unknown_keys = [finding["path"] for finding in findings if finding["rule"] == settings_rules.RULES[check.UNKNOWN].id]
+    variables = converter.horaemeta(installed) if daemon == "horaemeta" else converter.horaedb()
     if installed.user:
         variables["%s_user" % daemon] = installed.user
     if installed.limit_nofile.isdigit():
         variables["%s_limit_nofile" % daemon] = int(installed.limit_nofile)
     variables = {name: value for name, value in variables.items() if value is not None and value != defaults.get(name)}
-    settings = maker.settings(useless)
+    settings = converter.settings(unknown_keys)
     if settings:
         variables["%s_settings" % daemon] = settings
-    rest = {
+    other_variables = {
         # The URL of a proxy may contain a password.
-        name: maker.hidden(value, name, _SECRET.search(name) is not None or schema_values.masked(value) != value)
+        name: converter.hidden(value, name, _SECRET.search(name) is not None or schema_values.masked(value) != value)
         for name, value in environment.items()
-        if name not in judge.overrides
+        if name not in schema.overrides
     }
-    if rest:
-        variables["%s_environment" % daemon] = rest
-    return Adopted(variables, [*_notes(daemon, installed, useless), *maker.notes], findings)
+    if other_variables:
+        variables["%s_environment" % daemon] = other_variables
+    return Adopted(variables, [*_notes(daemon, installed, unknown_keys), *converter.notes], findings)
 
 
-def _notes(daemon: str, installed: InstalledDaemon, useless: list[str]) -> list[str]:
+def _notes(daemon: str, installed: InstalledDaemon, unknown_keys: list[str]) -> list[str]:
     notes = ["The program is run as: %s. Copy it to the controller and name it %s_binary." % (installed.command or "unknown", daemon)]
     if MARK in installed.environment:
         notes.append("This collection installed it: there is nothing to adopt.")
     elif installed.unit:
         notes.append("The unit %s is not taken over. Stop and disable it before this collection's own starts." % installed.unit)
-    if useless:
-        notes.append("Left out, because the daemon doesn't know them: %s." % ", ".join(useless))
+    if unknown_keys:
+        notes.append("Left out, because the daemon doesn't know them: %s." % ", ".join(unknown_keys))
     if installed.user == "root":
         notes.append(
             "It runs as root. Leave %s_user at its default, and give the data directory to that user while the daemon is stopped." % daemon
@@ -99,55 +99,55 @@ DEFAULT_TYPES = {"horaedb_object_store": "Local", "horaedb_wal": "RocksDB"}
 class _Maker:
     """Removes the keys that have variables from a copy of the tree. The remaining keys become settings."""
 
-    def __init__(self, judge: Schema, tree: dict[str, Any], environment: Mapping[str, str], show_secrets: bool) -> None:
-        self._judge = judge
-        self._check = check.Check(judge, tree, None, environment)
+    def __init__(self, schema: Schema, tree: dict[str, Any], environment: Mapping[str, str], show_secrets: bool) -> None:
+        self._judge = schema
+        self._check = check.Check(schema, tree, None, environment)
         self._tree = tree
         self._rest = copy.deepcopy(tree)
         self._show = show_secrets
         self.notes: list[str] = []
 
     def horaemeta(self, installed: InstalledDaemon) -> dict[str, Any]:
-        made = {}
+        variables = {}
         urls = {name: self._check.value(name) or "" for name in ("advertise-client-urls", "advertise-peer-urls")}
         host = urlsplit(urls["advertise-client-urls"].split(",")[0]).hostname or self._check.value("addr")
         if host not in ("0.0.0.0", "127.0.0.1", "::"):
-            made["horaemeta_address"] = host
-        made["horaemeta_client_port"] = port_of(urls["advertise-client-urls"])
-        made["horaemeta_peer_port"] = port_of(urls["advertise-peer-urls"])
-        made.update(self._plain())
-        if made["horaemeta_node_name"] == self._judge.paths["node-name"].default:
-            made["horaemeta_node_name"] = "horaemeta-%s" % installed.hostname
-        return made
+            variables["horaemeta_address"] = host
+        variables["horaemeta_client_port"] = port_of(urls["advertise-client-urls"])
+        variables["horaemeta_peer_port"] = port_of(urls["advertise-peer-urls"])
+        variables.update(self._plain())
+        if variables["horaemeta_node_name"] == self._judge.paths["node-name"].default:
+            variables["horaemeta_node_name"] = "horaemeta-%s" % installed.hostname
+        return variables
 
     def horaedb(self) -> dict[str, Any]:
-        made = self._plain()
-        taken = {variable: self._take(path) or {"type": DEFAULT_TYPES[variable]} for variable, path in tables("horaedb").items()}
-        for table in taken.values():
+        variables = self._plain()
+        storage_tables = {variable: self._take(path) or {"type": DEFAULT_TYPES[variable]} for variable, path in tables("horaedb").items()}
+        for table in storage_tables.values():
             if isinstance(table, dict) and table.get("type") in ("Local", "RocksDB"):
                 table.setdefault("data_dir", DEFAULT_DATA)
-        local = {table["data_dir"] for table in taken.values() if isinstance(table, dict) and isinstance(table.get("data_dir"), str)}
-        if len(local) == 1:
-            [made["horaedb_data_dir"]] = local
-            for table in taken.values():
+        data_dirs = {table["data_dir"] for table in storage_tables.values() if isinstance(table, dict) and isinstance(table.get("data_dir"), str)}
+        if len(data_dirs) == 1:
+            [variables["horaedb_data_dir"]] = data_dirs
+            for table in storage_tables.values():
                 if isinstance(table, dict):
                     table.pop("data_dir", None)
             self._drop_same(
                 {
-                    "tracing.dir": made["horaedb_data_dir"] + "/tracing",
-                    "analytic.storage.disk_cache_dir": made["horaedb_data_dir"] + "/cache",
+                    "tracing.dir": variables["horaedb_data_dir"] + "/tracing",
+                    "analytic.storage.disk_cache_dir": variables["horaedb_data_dir"] + "/cache",
                 }
             )
-        for variable, table in taken.items():
-            made[variable] = self._masked(table, tables("horaedb")[variable])
-        return made
+        for variable, table in storage_tables.items():
+            variables[variable] = self._masked(table, tables("horaedb")[variable])
+        return variables
 
-    def settings(self, useless: list[str]) -> dict[str, Any]:
-        for path in (*_of_inventory(self._judge.daemon), *useless):
+    def settings(self, unknown_keys: list[str]) -> dict[str, Any]:
+        for path in (*_inventory_keys(self._judge.daemon), *unknown_keys):
             self._take(path.split("."))
         self._drop_same({path: node.default for path, node in self._judge.paths.items() if isinstance(node, Key)})
-        left: dict[str, Any] = self._masked(_without_empty(self._rest, self._tree), ())
-        return left
+        remaining: dict[str, Any] = self._masked(_without_empty(self._rest, self._tree), ())
+        return remaining
 
     def hidden(self, value: Any, name: str, secret: bool) -> Any:
         """Return the value, or an expression with a vault variable if it is secret."""
@@ -189,7 +189,7 @@ class _Maker:
         )
 
 
-def _of_inventory(daemon: str) -> list[str]:
+def _inventory_keys(daemon: str) -> list[str]:
     """Return the keys that the collection derives from groups and addresses of the inventory, regardless of this file."""
     return [row.key for row in TABLE[daemon] if (row.of_inventory if isinstance(row, Derived) else row.follows)]
 
@@ -198,5 +198,5 @@ def _without_empty(tree: Any, original: Any) -> Any:
     """Remove tables that have become empty. Tables that were empty originally are kept."""
     if not isinstance(tree, dict):
         return tree
-    below = {name: _without_empty(value, original[name]) for name, value in tree.items()}
-    return {name: value for name, value in below.items() if value != {} or original[name] == {}}
+    children = {name: _without_empty(value, original[name]) for name, value in tree.items()}
+    return {name: value for name, value in children.items() if value != {} or original[name] == {}}

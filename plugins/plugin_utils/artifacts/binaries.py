@@ -43,15 +43,15 @@ def _open_url(*args: Any, **options: Any) -> Any:
 def fetching_of(values: Mapping[str, Any]) -> Fetching:
     """Return the settings for downloads from the variables in FETCHING. Raises Refused."""
 
-    def yes(name: str) -> bool:
+    def is_enabled(name: str) -> bool:
         try:
             return bool(boolean(values[name]))
         except TypeError:
             raise Refused("%s is neither true nor false." % name) from None
 
     text = {name: "" if values[name] is None else str(values[name]) for name in FETCHING}
-    registry = Registry(text["horaedb_cluster_registry_username"], text["horaedb_cluster_registry_password"], yes("horaedb_cluster_registry_tls_verify"))
-    return Fetching(_open_url, this_run().id, registry, text["horaedb_cluster_image_architecture"], yes("horaedb_cluster_unchecked_downloads"))
+    registry = Registry(text["horaedb_cluster_registry_username"], text["horaedb_cluster_registry_password"], is_enabled("horaedb_cluster_registry_tls_verify"))
+    return Fetching(_open_url, this_run().id, registry, text["horaedb_cluster_image_architecture"], is_enabled("horaedb_cluster_unchecked_downloads"))
 
 
 def on_controller(src: str, find_needle: FindNeedle) -> str:
@@ -74,12 +74,12 @@ def os_errors_as_refused() -> Iterator[None]:
         raise Refused("%s on the controller: %s." % (error.filename or cache_dir(os.environ), error.strerror or error)) from error
 
 
-def wanted(read: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:
+def wanted(reader: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:
     """Return the different options `binary` of a role as JSON, each with its hosts. Hosts without a binary are omitted; argument_specs reports them."""
     hosts_by_source: dict[str, list[str]] = {}
     names = {"src": role + "_binary", "checksum": role + "_checksum", "image_path": role + "_image_binary", "engine": role + "_install_method"}
     for host in hosts:
-        values = read.of(host, {variable: defaults(role).get(variable) for variable in names.values()})
+        values = reader.of(host, {variable: defaults(role).get(variable) for variable in names.values()})
         if values[role + "_binary"]:
             binary = {option: values[variable] for option, variable in names.items()}
             hosts_by_source.setdefault(json.dumps({"name": role + "-server", **binary}), []).append(host)

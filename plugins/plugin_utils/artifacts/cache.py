@@ -40,23 +40,23 @@ def keep(cache: pathlib.Path, write: Callable[[IO[bytes]], None], check: Optiona
     with unnamed(str(folder)) as (stream, name):
         write(stream)
         stream.flush()
-        got = sha256_of(name)
+        digest = sha256_of(name)
         if check:
-            check(got)
-        os.replace(name, folder / got)
-    return folder / got
+            check(digest)
+        os.replace(name, folder / digest)
+    return folder / digest
 
 
-def once_in_a_run(cache: pathlib.Path, run: str, what: str, request: Callable[[], str]) -> str:
-    """Return the same answer for all hosts of a run, even if it changes later."""
-    note = cache / "runs" / hashlib.sha256(what.encode()).hexdigest()
-    with locked(note):
-        previous_run, _space, known = note.read_text(encoding="ascii").partition(" ") if note.exists() else ("", "", "")
+def once_in_a_run(cache: pathlib.Path, run: str, key: str, request: Callable[[], str]) -> str:
+    """Return the same value for all hosts of a run, even if it changes later."""
+    value_file = cache / "runs" / hashlib.sha256(key.encode()).hexdigest()
+    with locked(value_file):
+        previous_run, _space, value = value_file.read_text(encoding="ascii").partition(" ") if value_file.exists() else ("", "", "")
         if not run or previous_run != run:
-            known = request()
-            with replacing(str(note)) as stream:
-                stream.write(("%s %s" % (run, known)).encode())
-    return known
+            value = request()
+            with replacing(str(value_file)) as stream:
+                stream.write(("%s %s" % (run, value)).encode())
+    return value
 
 
 def digest_of(path: pathlib.Path, cache: pathlib.Path) -> str:
@@ -68,15 +68,15 @@ def digest_of(path: pathlib.Path, cache: pathlib.Path) -> str:
     if not stat.S_ISREG(status.st_mode):
         raise Refused("binary: %s on the controller is not a regular file." % path)
     key = json.dumps([str(path.resolve()), status.st_size, status.st_mtime_ns, status.st_ino])
-    note = cache / "digests" / hashlib.sha256(key.encode()).hexdigest()
-    with locked(note):
-        if note.exists():
-            return note.read_text()
+    digest_file = cache / "digests" / hashlib.sha256(key.encode()).hexdigest()
+    with locked(digest_file):
+        if digest_file.exists():
+            return digest_file.read_text()
         try:
             digest = sha256_of(str(path))
         except OSError as error:
             raise Refused("binary: %s on the controller: %s." % (path, error.strerror)) from error
-        with replacing(str(note)) as stream:
+        with replacing(str(digest_file)) as stream:
             stream.write(digest.encode())
     return digest
 

@@ -60,27 +60,27 @@ def host_image(image: Mapping[str, Any], find: Callable[[str], str], architectur
     architecture: selects an image if an archive has several with the same name.
     """
     src, checksum = str(image.get("src") or ""), image.get("checksum")
-    wanted = image_reference(src)
-    if wanted is None:
+    reference = image_reference(src)
+    if reference is None:
         raise Refused(
             "%s runs images, but %s isn't an image. Write docker://registry.example.com/name:tag@sha256:<digest>, docker-archive:/path or "
             "oci-archive:/path." % (image.get("engine"), named(image["src"]) if src else "an empty name")
         )
-    if wanted.archive:
-        return _from_archive(wanted, pathlib.Path(find(wanted.name)), checksum, architecture, _engine(str(image.get("engine"))))
+    if reference.archive:
+        return _from_archive(reference, pathlib.Path(find(reference.name)), checksum, architecture, _engine(str(image.get("engine"))))
     if checksum:
-        raise Refused("the digest in the name %s already pins the image. Remove the checksum." % wanted)
-    if not wanted.digest:
+        raise Refused("the digest in the name %s already pins the image. Remove the checksum." % reference)
+    if not reference.digest:
         raise Refused(
             "%s has no digest. Each host pulls the image itself, so a tag could give each host a different image. Append the digest, %s@sha256:..., "
-            "as `skopeo inspect --format '{{.Digest}}' %s` prints it." % (wanted, wanted, wanted)
+            "as `skopeo inspect --format '{{.Digest}}' %s` prints it." % (reference, reference, reference)
         )
-    return HostImage("%s@%s" % (qualified(wanted.name), wanted.digest))
+    return HostImage("%s@%s" % (qualified(reference.name), reference.digest))
 
 
 def named(src: Any) -> str:
     """Return one or several sources for messages, without passwords."""
-    return ", ".join(shown(one) if "://" in one else one for one in map(str, src if isinstance(src, list) else [src]))
+    return ", ".join(shown(source) if "://" in source else source for source in map(str, src if isinstance(src, list) else [src]))
 
 
 def qualified(name: str) -> str:
@@ -103,26 +103,26 @@ def _engine(name: str) -> container.Engine:
         raise Refused("image.engine: %s." % error) from None
 
 
-def _from_archive(wanted: ImageReference, path: pathlib.Path, checksum: Optional[str], architecture: str, engine: container.Engine) -> HostImage:
-    got = digest_of(path, cache_dir(os.environ))
-    if checksum and got != sha256_of(checksum, "checksum"):
-        raise Refused("the checksum is %s, but %s on the controller has sha256:%s. Correct the checksum or the path." % (checksum, path, got))
+def _from_archive(source: ImageReference, path: pathlib.Path, checksum: Optional[str], architecture: str, engine: container.Engine) -> HostImage:
+    actual = digest_of(path, cache_dir(os.environ))
+    if checksum and actual != sha256_of(checksum, "checksum"):
+        raise Refused("the checksum is %s, but %s on the controller has sha256:%s. Correct the checksum or the path." % (checksum, path, actual))
     try:
         with tarfile.open(path) as archive:
-            config = _oci_config(archive, wanted, architecture) if wanted.transport == OCI_ARCHIVE else _docker_config(archive, wanted)
+            config = _oci_config(archive, source, architecture) if source.transport == OCI_ARCHIVE else _docker_config(archive, source)
             data = _member(archive, config)
     except (Refused, tarfile.TarError, OSError, AttributeError, KeyError, TypeError, ValueError, EOFError) as error:
         raise Refused("%s on the controller is not the archive of one image: %s." % (path, str(error).rstrip("."))) from None
     reference = engine.loaded_as % hashlib.sha256(data).hexdigest()
     if engine.name != "docker":
         return HostImage(reference, path)
-    return HostImage(reference, path, lambda stream: _write_for_docker(stream, path, wanted, architecture, data, reference))
+    return HostImage(reference, path, lambda stream: _write_for_docker(stream, path, source, architecture, data, reference))
 
 
-def _write_for_docker(stream: IO[bytes], path: pathlib.Path, wanted: ImageReference, architecture: str, config: bytes, name: str) -> None:
+def _write_for_docker(stream: IO[bytes], path: pathlib.Path, source: ImageReference, architecture: str, config: bytes, name: str) -> None:
     """Write an archive that `docker load` accepts with both of its image stores. The image gets the name `name`."""
     with archive_files(path) as files, tarfile.open(fileobj=stream, mode="w") as target:
-        layers = layers_of(files, wanted.tag, wanted.digest, architecture)
+        layers = layers_of(files, source.tag, source.digest, architecture)
         # An image may contain the same layer twice.
         for layer in {layer.sha256: layer for layer in layers}.values():
             with layer.verified() as content:
@@ -141,20 +141,20 @@ def _add(archive: tarfile.TarFile, name: str, content: IO[bytes], size: int) -> 
     archive.addfile(member, content)
 
 
-def _docker_config(archive: tarfile.TarFile, wanted: ImageReference) -> str:
+def _docker_config(archive: tarfile.TarFile, source: ImageReference) -> str:
     images = json.loads(_member(archive, "manifest.json"))
-    if wanted.digest:
+    if source.digest:
         raise ValueError("a Docker archive has no digest of its image; horaemeta_checksum or horaedb_checksum pins the file")
     tags = [[str(tag).rpartition(":")[2] for tag in image.get("RepoTags") or ()] for image in images]
-    return str(images[_only(tags, wanted.tag)]["Config"])
+    return str(images[_image_index(tags, source.tag)]["Config"])
 
 
-def _oci_config(archive: tarfile.TarFile, wanted: ImageReference, architecture: str) -> str:
-    manifest = manifest_of(Archive(archive), wanted.tag, wanted.digest, architecture)
+def _oci_config(archive: tarfile.TarFile, source: ImageReference, architecture: str) -> str:
+    manifest = manifest_of(Archive(archive), source.tag, source.digest, architecture)
     return "blobs/" + str(manifest["config"]["digest"]).replace(":", "/")
 
 
-def _only(tags: Sequence[Sequence[str]], tag: str) -> int:
+def _image_index(tags: Sequence[Sequence[str]], tag: str) -> int:
     matches = [index for index, names in enumerate(tags) if not tag or tag in names]
     if len(matches) != 1:
         raise ValueError("it has %d images%s" % (len(matches), " with the tag " + tag if tag else "; write path:tag to choose one"))

@@ -21,7 +21,7 @@ from typing import IO, Any, Protocol
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of_stream
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 
-# Maximum size of indexes, manifests and configurations, which have some kilobytes.
+# Maximum size of indexes, manifests and configurations, which are a few kilobytes.
 _LIMIT = 4 << 20
 _INDEXES = ("application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json")
 _TAG_NAME = "org.opencontainers.image.ref.name"
@@ -78,16 +78,16 @@ class Layer:
 
     def verified(self) -> IO[bytes]:
         """Open the layer at its start, after its digest has been checked."""
-        return _verified(self.files, self.name, self.sha256, self.size, str(self))
+        return _open_verified(self.files, self.name, self.sha256, self.size, str(self))
 
 
 def layers_of(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
     """Return the layers, the lowest first. Raises Refused if the image doesn't exist or has another architecture."""
     try:
         if files.has("index.json"):
-            return _of_layout(files, tag, digest, architecture)
+            return _oci_layers(files, tag, digest, architecture)
         if files.has("manifest.json"):
-            return _of_docker(files, tag, digest, architecture)
+            return _docker_layers(files, tag, digest, architecture)
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise Refused("its manifest isn't one: %s %s." % (type(error).__name__, error)) from error
     raise Refused("it isn't an image, because it contains neither index.json nor manifest.json.")
@@ -95,31 +95,31 @@ def layers_of(files: Files, tag: str, digest: str, architecture: str) -> list[La
 
 def manifest_of(files: Files, tag: str, digest: str, architecture: str) -> Any:
     """Return the manifest of the selected image in an OCI layout."""
-    top = list(_read(files, "index.json").get("manifests") or ())
-    chosen = _deep(files, top, digest) if digest else _tagged(top, tag)
-    manifest = _document(files, chosen)
-    if _is_index(chosen, manifest):
-        manifest = _document(files, _for_platform(manifest["manifests"], architecture))
+    entries = list(_read(files, "index.json").get("manifests") or ())
+    entry = _entry_by_digest(files, entries, digest) if digest else _entry_by_tag(entries, tag)
+    manifest = _document(files, entry)
+    if _is_index(entry, manifest):
+        manifest = _document(files, _entry_by_platform(manifest["manifests"], architecture))
     return manifest
 
 
-def _of_layout(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
+def _oci_layers(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
     manifest = manifest_of(files, tag, digest, architecture)
-    _fits(_document(files, manifest["config"]), architecture)
+    _check_architecture(_document(files, manifest["config"]), architecture)
     return [_layer(files, entry) for entry in manifest["layers"]]
 
 
-def _tagged(entries: Sequence[Mapping[str, Any]], tag: str) -> Mapping[str, Any]:
+def _entry_by_tag(entries: Sequence[Mapping[str, Any]], tag: str) -> Mapping[str, Any]:
     names = [str((entry.get("annotations") or {}).get(_TAG_NAME, "")) for entry in entries]
     matches = [entry for entry, name in zip(entries, names, strict=True) if not tag or name == tag or name.endswith(":" + tag)]
     if len(matches) == 1:
         return matches[0]
-    there = ", ".join(filter(None, names)) or "none has a name"
-    meant = "is " + tag if tag else "may be meant"
-    raise Refused("%s of its %d images %s (%s)." % ("more than one" if matches else "none", len(entries), meant, there))
+    available = ", ".join(filter(None, names)) or "none has a name"
+    predicate = "is " + tag if tag else "may be meant"
+    raise Refused("%s of its %d images %s (%s)." % ("more than one" if matches else "none", len(entries), predicate, available))
 
 
-def _deep(files: Files, entries: Sequence[Mapping[str, Any]], digest: str) -> Mapping[str, Any]:
+def _entry_by_digest(files: Files, entries: Sequence[Mapping[str, Any]], digest: str) -> Mapping[str, Any]:
     """Return the entry with the digest, from the top level or from one of its indexes."""
     inner: list[Mapping[str, Any]] = []
     for entry in entries:
@@ -130,24 +130,24 @@ def _deep(files: Files, entries: Sequence[Mapping[str, Any]], digest: str) -> Ma
     for entry in inner:
         if entry.get("digest") == digest:
             return entry
-    there = ", ".join(str(entry.get("digest")) for entry in entries)
-    raise Refused("it contains %s instead of %s." % (there or "nothing", digest))
+    available = ", ".join(str(entry.get("digest")) for entry in entries)
+    raise Refused("it contains %s instead of %s." % (available or "nothing", digest))
 
 
 def _is_index(entry: Mapping[str, Any], document: Mapping[str, Any]) -> bool:
     return entry.get("mediaType") in _INDEXES or "manifests" in document
 
 
-def _for_platform(entries: Sequence[Mapping[str, Any]], architecture: str) -> Mapping[str, Any]:
+def _entry_by_platform(entries: Sequence[Mapping[str, Any]], architecture: str) -> Mapping[str, Any]:
     platforms = [entry.get("platform") or {} for entry in entries]
     for entry, platform in zip(entries, platforms, strict=True):
         if (platform.get("os"), platform.get("architecture")) == ("linux", architecture):
             return entry
-    there = sorted({"%s/%s" % (platform.get("os"), platform.get("architecture")) for platform in platforms})
-    raise Refused("it has no image for linux/%s, only for %s." % (architecture, ", ".join(there)))
+    available = sorted({"%s/%s" % (platform.get("os"), platform.get("architecture")) for platform in platforms})
+    raise Refused("it has no image for linux/%s, only for %s." % (architecture, ", ".join(available)))
 
 
-def _fits(config: Mapping[str, Any], architecture: str) -> None:
+def _check_architecture(config: Mapping[str, Any], architecture: str) -> None:
     built_for = config.get("architecture")
     if built_for and built_for != architecture:
         raise Refused("it is built for %s instead of %s (horaedb_cluster_image_architecture)." % (built_for, architecture))
@@ -157,16 +157,16 @@ def _layer(files: Files, entry: Mapping[str, Any]) -> Layer:
     return Layer(files, _blob(entry["digest"]), _hex(entry["digest"]), int(entry["size"]))
 
 
-def _of_docker(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
+def _docker_layers(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
     if digest:
         raise Refused("an archive from `docker save` has no digest. Remove the digest, and set the checksum of the program.")
     images = _read(files, "manifest.json")
     matches = [image for image in images if not tag or any(name.endswith(":" + tag) for name in image.get("RepoTags") or ())]
     if len(matches) != 1:
-        there = ", ".join(name for image in images for name in image.get("RepoTags") or ())
-        raise Refused("%d of its %d images match. It contains: %s." % (len(matches), len(images), there or "none with a name"))
+        available = ", ".join(name for image in images for name in image.get("RepoTags") or ())
+        raise Refused("%d of its %d images match. It contains: %s." % (len(matches), len(images), available or "none with a name"))
     config = _read(files, matches[0]["Config"])
-    _fits(config, architecture)
+    _check_architecture(config, architecture)
     names, digests = matches[0]["Layers"], config["rootfs"]["diff_ids"]
     if len(names) != len(digests):
         raise Refused("it lists %d layers, and digests of %d." % (len(names), len(digests)))
@@ -175,16 +175,16 @@ def _of_docker(files: Files, tag: str, digest: str, architecture: str) -> list[L
 
 def _read(files: Files, name: str) -> Any:
     with _open(files, name, name) as stream:
-        return _parsed(stream.read(_LIMIT), name)
+        return _parse_json(stream.read(_LIMIT), name)
 
 
 def _document(files: Files, entry: Mapping[str, Any]) -> Any:
     name = str(entry["digest"])
-    with _verified(files, _blob(name), _hex(name), int(entry.get("size", -1)), name) as stream:
-        return _parsed(stream.read(_LIMIT), name)
+    with _open_verified(files, _blob(name), _hex(name), int(entry.get("size", -1)), name) as stream:
+        return _parse_json(stream.read(_LIMIT), name)
 
 
-def _parsed(text: bytes, name: str) -> Any:
+def _parse_json(text: bytes, name: str) -> Any:
     try:
         return json.loads(text)
     except ValueError:
@@ -202,20 +202,20 @@ def _hex(digest: str) -> str:
     return text
 
 
-def _open(files: Files, name: str, what: str) -> IO[bytes]:
+def _open(files: Files, name: str, label: str) -> IO[bytes]:
     if not files.has(name):
-        raise Refused("%s is missing in it." % what)
+        raise Refused("%s is missing in it." % label)
     return files.open(name)
 
 
-def _verified(files: Files, name: str, sha256: str, size: int, what: str) -> IO[bytes]:
-    stream = _open(files, name, what)
-    got = sha256_of_stream(stream)
-    if got != sha256:
+def _open_verified(files: Files, name: str, sha256: str, size: int, label: str) -> IO[bytes]:
+    stream = _open(files, name, label)
+    actual = sha256_of_stream(stream)
+    if actual != sha256:
         position = stream.tell()
         stream.close()
-        length = "%d of %d bytes are there" % (position, size) if 0 <= position < size else "its content has sha256:%s" % got
-        raise Refused("%s is damaged: %s." % (what, length))
+        detail = "%d of %d bytes are there" % (position, size) if 0 <= position < size else "its content has sha256:%s" % actual
+        raise Refused("%s is damaged: %s." % (label, detail))
     stream.seek(0)
     return stream
 

@@ -38,21 +38,21 @@ class ImageProgram:
     def sha256(self) -> str:
         if self.expected:
             return self.expected
-        note = self._note()
-        return note.read_text(encoding="ascii") if note.exists() else self.local().name
+        digest_file = self._note()
+        return digest_file.read_text(encoding="ascii") if digest_file.exists() else self.local().name
 
     def size(self) -> int:
         return 0
 
     def local(self) -> pathlib.Path:
-        note = self._note()
-        with cache.locked(note):
-            if note.exists():
-                kept = cache.kept(self.cache, note.read_text(encoding="ascii"))
-                if kept:
-                    return self._checked(kept)
+        digest_file = self._note()
+        with cache.locked(digest_file):
+            if digest_file.exists():
+                cached = cache.kept(self.cache, digest_file.read_text(encoding="ascii"))
+                if cached:
+                    return self._checked(cached)
             path = cache.keep(self.cache, self._extract)
-            with replacing(str(note)) as stream:
+            with replacing(str(digest_file)) as stream:
                 stream.write(path.name.encode())
         return self._checked(path)
 
@@ -80,12 +80,12 @@ class ImageProgram:
 
     def _note(self) -> pathlib.Path:
         # An archive's digest doesn't identify one of its images; a registry's digest does.
-        which = str(self.reference) if self.reference.archive else ""
-        key = json.dumps([self._digest(), which, self.path, self.client.architecture])
+        archive_reference = str(self.reference) if self.reference.archive else ""
+        key = json.dumps([self._digest(), archive_reference, self.path, self.client.architecture])
         return self.cache / "images" / hashlib.sha256(key.encode()).hexdigest()
 
     def _extract(self, stream: IO[bytes]) -> None:
-        # The note is locked, so an existing directory was left by an interrupted run.
+        # The digest file is locked, so an existing directory is from an interrupted run.
         scratch = self._note().with_suffix(".part")
         try:
             with self._files(scratch) as files:

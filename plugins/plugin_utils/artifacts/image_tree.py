@@ -69,40 +69,40 @@ def tree_of(layers: Sequence[Layer]) -> Tree:
 
 def _with_layer(lower: Tree, number: int, archive: tarfile.TarFile) -> Tree:
     """Add a layer. Its deletion marks only apply to the layers below, whatever their position in this layer."""
-    own: Tree = {}
-    gone, emptied = set(), set()
-    for place, member in enumerate(archive):
+    entries: Tree = {}
+    deleted, emptied = set(), set()
+    for position, member in enumerate(archive):
         path = _path(member.name)
         folder, name = posixpath.split(path)
         if name == _EMPTIED:
             emptied.add(folder)
         elif name.startswith(_GONE):
-            gone.add(posixpath.join(folder, name[len(_GONE) :]))
+            deleted.add(posixpath.join(folder, name[len(_GONE) :]))
         elif member.islnk():
             # A hard link keeps its file, whatever happens to the first name later.
-            target = own.get(_path(member.linkname)) or lower.get(_path(member.linkname))
+            target = entries.get(_path(member.linkname)) or lower.get(_path(member.linkname))
             if target:
-                own[path] = target
+                entries[path] = target
         else:
             kind = tarfile.REGTYPE if member.isreg() else member.type
-            own[path] = LayerEntry(number, place, kind, member.linkname, member.mode)
-    emptied |= gone | {path for path, entry in own.items() if not entry.is_folder}
-    kept = {path: entry for path, entry in lower.items() if path not in gone and not emptied.intersection(_above(path))}
-    return {**kept, **own}
+            entries[path] = LayerEntry(number, position, kind, member.linkname, member.mode)
+    emptied |= deleted | {path for path, entry in entries.items() if not entry.is_folder}
+    kept = {path: entry for path, entry in lower.items() if path not in deleted and not emptied.intersection(_parents(path))}
+    return {**kept, **entries}
 
 
 def _path(name: str) -> str:
     return posixpath.normpath("/" + name).lstrip("/")
 
 
-def _above(path: str) -> Iterator[str]:
+def _parents(path: str) -> Iterator[str]:
     while path:
         path = posixpath.dirname(path)
         yield path
 
 
 def _program(tree: Tree, path: str) -> LayerEntry:
-    resolved = _resolved(tree, path)
+    resolved = _resolve_links(tree, path)
     entry = tree.get(resolved)
     if entry is None:
         others = sorted(
@@ -116,25 +116,25 @@ def _program(tree: Tree, path: str) -> LayerEntry:
     return entry
 
 
-def _resolved(tree: Tree, path: str) -> str:
+def _resolve_links(tree: Tree, path: str) -> str:
     """Follow symbolic links inside the image."""
-    rest, here, links = path.split("/")[::-1], "", 0
+    rest, current, links = path.split("/")[::-1], "", 0
     while rest:
         part = rest.pop()
-        entry = tree.get(posixpath.join(here, part))
+        entry = tree.get(posixpath.join(current, part))
         if part in ("", "."):
             continue
         if part == "..":
-            here = posixpath.dirname(here)
+            current = posixpath.dirname(current)
         elif entry and entry.is_link:
             links += 1
             if links > _LINKS:
                 raise Refused("%s in it is a loop of links." % path)
-            here = "" if entry.target.startswith("/") else here
+            current = "" if entry.target.startswith("/") else current
             rest += entry.target.split("/")[::-1]
         else:
-            here = posixpath.join(here, part)
-    return here
+            current = posixpath.join(current, part)
+    return current
 
 
 @contextlib.contextmanager

@@ -51,13 +51,13 @@ def no_program(path: pathlib.Path) -> str:
         return "a tar archive"
     if head.lstrip(b"\xef\xbb\xbf \t\r\n").lower().startswith((b"<!doctype html", b"<html")):
         return "an HTML page"
-    return next((what for mark, what in _OTHERS if head.startswith(mark)), "neither an ELF program nor a script")
+    return next((file_type for mark, file_type in _OTHERS if head.startswith(mark)), "neither an ELF program nor a script")
 
 
 def other_daemon(path: pathlib.Path, daemon: str) -> str:
     """Return the other daemon that the program belongs to. Empty if it belongs to `daemon` or is unknown.
 
-    The right program with 109 MB takes 4 ms, and a wrong one 140 ms, because it is read completely.
+    This takes 4 ms for the right program of 109 MB, and 140 ms for a wrong one, which is read fully.
     """
     with path.open("rb") as stream:
         if stream.read(len(ELF)) != ELF:
@@ -72,8 +72,8 @@ def foreign_architecture(path: pathlib.Path, machine: str) -> str:
     """Return the program's architecture if it can't run on `machine`. Empty if it can or if it is unknown."""
     with path.open("rb") as stream:
         head = stream.read(20)
-    built = _ARCHITECTURES.get(int.from_bytes(head[18:20], "little"), "") if head.startswith(ELF) else ""
-    return built if machine in _ARCHITECTURES.values() and built != machine else ""
+    architecture = _ARCHITECTURES.get(int.from_bytes(head[18:20], "little"), "") if head.startswith(ELF) else ""
+    return architecture if machine in _ARCHITECTURES.values() and architecture != machine else ""
 
 
 def needed_glibc(path: pathlib.Path) -> tuple[int, ...]:

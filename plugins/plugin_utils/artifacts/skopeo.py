@@ -78,27 +78,27 @@ class Skopeo:
             ["copy", "--quiet", "--dest-oci-accept-uncompressed-layers"], [reference.exact(), "oci:%s" % layout], reference, PULL_LIMIT
         )
 
-    def _call(self, verb: Sequence[str], words: Sequence[str], reference: ImageReference, limit: int) -> bytes:
+    def _call(self, verb: Sequence[str], arguments: Sequence[str], reference: ImageReference, limit: int) -> bytes:
         program = shutil.which("skopeo")
         if program is None:
             raise Refused(
                 "%s: skopeo is not on this controller's PATH. Install it (apt-get install skopeo, dnf install skopeo), or give the image as "
                 "an archive: oci-archive:/path." % reference
             )
-        copies = verb[0] == "copy"
+        is_copy = verb[0] == "copy"
         with self._login(reference) as authfile:
-            options = ["--src-tls-verify" if copies else "--tls-verify"]
+            options = ["--src-tls-verify" if is_copy else "--tls-verify"]
             options[0] += "=%s" % str(self.registry.tls_verify).lower()
             if authfile:
-                options += ["--src-authfile" if copies else "--authfile", authfile]
-            command = [program, "--override-os=linux", "--override-arch=" + self.architecture, *verb, *options, *words]
+                options += ["--src-authfile" if is_copy else "--authfile", authfile]
+            command = [program, "--override-os=linux", "--override-arch=" + self.architecture, *verb, *options, *arguments]
             try:
-                done = self.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=limit, check=False)
+                process = self.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=limit, check=False)
             except subprocess.TimeoutExpired:
                 raise Refused("%s: the registry didn't answer within %d s." % (reference, limit)) from None
-        if done.returncode != 0:
-            raise Refused("%s: %s." % (reference, meaning(done.stderr.decode(errors="replace"))))
-        return bytes(done.stdout)
+        if process.returncode != 0:
+            raise Refused("%s: %s." % (reference, meaning(process.stderr.decode(errors="replace"))))
+        return bytes(process.stdout)
 
     @contextlib.contextmanager
     def _login(self, reference: ImageReference) -> Iterator[str]:
@@ -125,5 +125,5 @@ def meaning(stderr: str) -> str:
     """Return an explanation with a remedy, followed by skopeo's last message."""
     messages = [message.replace('\\"', '"') for message in _MESSAGE.findall(stderr)] or stderr.strip().splitlines() or ["skopeo printed nothing"]
     last = messages[-1].strip().rstrip(".")
-    known = next((text for word, text in _MEANINGS if word.lower() in last.lower()), None)
-    return "%s (%s)" % (known, last) if known else last
+    explanation = next((text for word, text in _MEANINGS if word.lower() in last.lower()), None)
+    return "%s (%s)" % (explanation, last) if explanation else last

@@ -59,9 +59,9 @@ def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: F
     find: returns the path of a file on the controller; raises Refused.
     """
     source_option = binary.get("src")
-    listed = list(source_option) if isinstance(source_option, (list, tuple)) else [source_option]
-    named = [src for src in listed if isinstance(src, str) and src]
-    if not named or len(named) < len(listed):
+    entries = list(source_option) if isinstance(source_option, (list, tuple)) else [source_option]
+    locations = [src for src in entries if isinstance(src, str) and src]
+    if not locations or len(locations) < len(entries):
         raise Refused("binary.src must be the source of %s: a path, a URL, an image, or a list of these." % binary.get("name"))
     expected = sha256_of(binary["checksum"], "binary.checksum") if binary.get("checksum") else None
 
@@ -69,12 +69,12 @@ def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: F
         try:
             return find(path)
         except Refused:
-            if len(named) == 1:
+            if len(locations) == 1:
                 raise
             # A missing file counts as a failed mirror when it is read.
             return os.path.abspath(os.path.expanduser(path))
 
-    sources = [_source(src, binary, expected, path_of, fetching) for src in named]
+    sources = [_source(src, binary, expected, path_of, fetching) for src in locations]
     return sources[0] if len(sources) == 1 else Mirrors(sources)
 
 
@@ -107,13 +107,13 @@ class LocalFile:
     cache: pathlib.Path
 
     def sha256(self) -> str:
-        got = digest_of(self.path, self.cache)
-        if self.expected and got != self.expected:
+        actual = digest_of(self.path, self.cache)
+        if self.expected and actual != self.expected:
             raise Refused(
                 "binary.checksum is sha256:%s, but %s on the controller has sha256:%s. Correct the checksum or the path."
-                % (self.expected, self.path, got)
+                % (self.expected, self.path, actual)
             )
-        return got
+        return actual
 
     def size(self) -> int:
         return self.path.stat().st_size
@@ -151,11 +151,11 @@ class Download:
     def _fetch(self, stream: IO[bytes]) -> None:
         fetch(self.url, stream, self.open_url)
 
-    def _check(self, got: str) -> None:
-        if got != self.expected:
+    def _check(self, actual: str) -> None:
+        if actual != self.expected:
             raise Refused(
                 "%s returned a file with sha256:%s, but binary.checksum is sha256:%s. Correct the checksum, or don't use this source."
-                % (shown(self.url), got, self.expected)
+                % (shown(self.url), actual, self.expected)
             )
 
 
@@ -204,13 +204,13 @@ class Mirrors:
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()
 
-        def same(source: Artifact) -> pathlib.Path:
+        def matching_file(source: Artifact) -> pathlib.Path:
             path = source.local()
             if source.sha256() != sha256:
                 raise Refused("a mirror has another program, with sha256:%s instead of sha256:%s." % (source.sha256(), sha256))
             return path
 
-        return self._first(same)
+        return self._first(matching_file)
 
     def remarks(self) -> List[str]:
         return ["A mirror failed, so the next one was used. %s" % failure for failure in self.failures] + self._first(
@@ -233,10 +233,10 @@ class Mirrors:
 def fetch(url: str, stream: IO[bytes], open_url: Callable[..., Any]) -> None:
     """Write the content of a URL to the stream."""
     try:
-        with open_url(url, timeout=_TIMEOUT, http_agent="horaedb.cluster") as answer:
-            for chunk in iter(lambda: answer.read(_CHUNK), b""):
+        with open_url(url, timeout=_TIMEOUT, http_agent="horaedb.cluster") as response:
+            for chunk in iter(lambda: response.read(_CHUNK), b""):
                 stream.write(chunk)
-            length = int(answer.headers.get("Content-Length") or stream.tell())
+            length = int(response.headers.get("Content-Length") or stream.tell())
     except urllib.error.HTTPError as error:
         raise Refused("%s answers %d %s: check the address." % (shown(url), error.code, error.reason)) from error
     except urllib.error.URLError as error:

@@ -107,17 +107,17 @@ def items_of(
 ) -> list[Item]:
     """Return all files, the checksums last. `programs`: role -> program that the variable ROLE_binary names."""
     [pip] = [wheel.name for wheel in wheels if wheel.name.startswith("pip-")]
-    words = {"python": python, "major": python.partition(".")[0], "minor": python.partition(".")[2], "pip": pip, "collection": collection.name}
+    placeholders = {"python": python, "major": python.partition(".")[0], "minor": python.partition(".")[2], "pip": pip, "collection": collection.name}
     files = {role: Item("artifacts/%s-server" % role, path, 0o755) for role, path in programs.items()}
     lines = ["# The programs of this bundle: ansible-playbook -e @artifacts.yml, in the folder of this file.", "---"]
     for role, item in files.items():
         lines += ["%s_binary: %s" % (role, item.name), "%s_checksum: sha256:%s" % (role, item.sha256())]
     items = [
-        Item("README.md", (README % words).encode()),
+        Item("README.md", (README % placeholders).encode()),
         Item("ansible.cfg", ANSIBLE_CFG.encode()),
         Item("artifacts.yml", ("\n".join(lines) + "\n").encode()),
-        Item("install.sh", (INSTALL % words).encode(), 0o755),
-        Item("packages.txt", (PACKAGES % words).encode()),
+        Item("install.sh", (INSTALL % placeholders).encode(), 0o755),
+        Item("packages.txt", (PACKAGES % placeholders).encode()),
         Item("requirements.txt", requirements),
         collection,
         *files.values(),

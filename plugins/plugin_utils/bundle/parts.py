@@ -45,7 +45,7 @@ INVENTORIES = ("standalone", "cluster", "dynamic")
 def collection(root: pathlib.Path, scratch: pathlib.Path) -> Item:
     """Return the archive for ansible-galaxy, built from a checkout or from the installed collection."""
     if (root / "MANIFEST.json").exists():
-        return repacked(_installed(root, scratch))
+        return repacked(_pack_installed(root, scratch))
     source = scratch / "source"
     for name in FOLDERS:
         # playbooks/collections is a link to the checkout.
@@ -59,12 +59,12 @@ def collection(root: pathlib.Path, scratch: pathlib.Path) -> Item:
     return repacked(archive)
 
 
-def _installed(root: pathlib.Path, scratch: pathlib.Path) -> pathlib.Path:
+def _pack_installed(root: pathlib.Path, scratch: pathlib.Path) -> pathlib.Path:
     """Pack the files that FILES.json lists."""
     info = json.loads((root / "MANIFEST.json").read_text(encoding="utf-8"))["collection_info"]
-    listed = json.loads((root / "FILES.json").read_text(encoding="utf-8"))["files"]
+    entries = json.loads((root / "FILES.json").read_text(encoding="utf-8"))["files"]
     path = scratch / ("%(namespace)s-%(name)s-%(version)s.tar.gz" % info)
-    names = ["MANIFEST.json", "FILES.json", *(entry["name"] for entry in listed if entry["name"] != ".")]
+    names = ["MANIFEST.json", "FILES.json", *(entry["name"] for entry in entries if entry["name"] != ".")]
     missing = [name for name in names if not (root / name).exists()]
     if missing:
         raise Refused("the installed collection in %s lacks %s: install it again." % (root, ", ".join(missing[:3])))
@@ -88,17 +88,17 @@ def wheels(requirements: pathlib.Path, python: str, scratch: pathlib.Path) -> li
 
 def _versions() -> dict[str, str]:
     # Broken installations may have no metadata and no name.
-    named = [package for package in importlib.metadata.distributions() if "Name" in (package.metadata or ())]
-    return {re.sub(r"[-_.]+", "-", package.metadata["Name"]).lower(): package.version for package in named}
+    packages = [package for package in importlib.metadata.distributions() if "Name" in (package.metadata or ())]
+    return {re.sub(r"[-_.]+", "-", package.metadata["Name"]).lower(): package.version for package in packages}
 
 
 def _run(command: Sequence[str], limit: int) -> None:
     # The first words identify the command: a module and its action.
-    what = " ".join(word for word in command[1:6] if not word.startswith("-"))
+    label = " ".join(word for word in command[1:6] if not word.startswith("-"))
     try:
-        done = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=limit, check=False)
+        process = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=limit, check=False)
     except subprocess.TimeoutExpired:
-        raise Refused("%s didn't end within %d s." % (what, limit)) from None
-    if done.returncode != 0:
-        last = [line.strip() for line in (done.stdout + done.stderr).splitlines() if line.strip()][-3:]
-        raise Refused("%s: %s" % (what, " ".join(last) or "it printed nothing, exit status %d" % done.returncode))
+        raise Refused("%s didn't end within %d s." % (label, limit)) from None
+    if process.returncode != 0:
+        last_lines = [line.strip() for line in (process.stdout + process.stderr).splitlines() if line.strip()][-3:]
+        raise Refused("%s: %s" % (label, " ".join(last_lines) or "it printed nothing, exit status %d" % process.returncode))

@@ -30,15 +30,15 @@ class AccessState(RunState):
 
     def firewall_options(self) -> dict[str, Any]:
         """The options of the module `firewall` for this host."""
-        topology, host, wanted = Topology.from_dict(self.topology()), self._variables["inventory_hostname"], self._access()
+        topology, host, access = Topology.from_dict(self.topology()), self._variables["inventory_hostname"], self._access()
         sources = self.by_host("access_sources", "addresses")
         return {
-            "rules": wanted.firewall_rules(topology, host),
+            "rules": access.firewall_rules(topology, host),
             "addresses": {name: [*addresses, *sources.get(name, ())] for name, addresses in advertised_addresses(topology).items()},
             "excluded": [name for name in topology.hosts if name not in sources],
             "own_addresses": sources.get(host, []),
-            "table": bool(wanted.firewall),
-            "open_ports": wanted.open_ports,
+            "table": bool(access.firewall),
+            "open_ports": access.open_ports,
         }
 
     def admitted_host(self) -> str:
@@ -48,22 +48,22 @@ class AccessState(RunState):
 
     def connections(self) -> dict[str, Any]:
         """The results of the connection test, without the connections that the new firewall rules will admit. They are tested afterwards."""
-        opening = [host for host, opens in self.by_host("access_plan", "opens").items() if opens]
+        opening_hosts = [host for host, opens in self.by_host("access_plan", "opens").items() if opens]
         results = super().connections()
         for result in results.values():
-            unreached = [failed for failed in result["unreached"] if not (failed["host"] in opening and failed["why"] in _BLOCKED)]
+            unreached = [connection for connection in result["unreached"] if not (connection["host"] in opening_hosts and connection["why"] in _BLOCKED)]
             result.update(unreached=unreached, tried=result["tried"] - len(result["unreached"]) + len(unreached))
         return results
 
     def users_configs(self) -> list[dict[str, Any]]:
-        """The file of users for HoraeDB's generation; nothing without users."""
+        """The users file for HoraeDB's generation; empty without users."""
         text = users.file_text(plain(self.value("horaedb_users", {})))
         if text and not self.node().get("users_file"):
             raise AnsibleError("preflight ran in an earlier play without horaedb_users, so authentication would stay off. Set the variable in the inventory.")
         return [{"name": USERS_FILE, "content": text, "secret": True}] if text else []
 
     def users_volumes(self) -> list[str]:
-        """The options that mount the operator's own file of users into HoraeDB's container."""
+        """The options that mount the operator's own users file into HoraeDB's container."""
         path = self.node().get("users_file", "")
         return ["--volume=%s:%s:ro" % (path, path)] if path.startswith("/") else []
 
@@ -85,7 +85,7 @@ class AccessState(RunState):
         return next(({"username": name, "password": password} for name, password in passwords.items()), {})
 
     def users_file_problems(self) -> dict[str, str]:
-        """Why the operator's own file of users can't be used, by data node."""
+        """The problem with the operator's own users file, by data node."""
         files = self._users_files()
         first = next((host for host, content in files.items() if isinstance(content, dict)), "")
         return {

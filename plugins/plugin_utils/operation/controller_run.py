@@ -29,7 +29,7 @@ def this_run() -> Operation:
     machine, started = _machine(), _started(pid)
     return Operation(
         id=hashlib.sha256(("%s %d %s" % (machine, pid, started)).encode()).hexdigest()[:10],
-        what=_what(context.CLIARGS),
+        what=_describe_command(context.CLIARGS),
         who=os.environ.get("SUDO_USER") or _user(),
         controller=socket.gethostname(),
         since=journal.text_of(journal.now()),
@@ -62,11 +62,11 @@ def is_over(holder: Operation) -> bool:
     return started != holder.started if started else _is_gone(holder.pid)
 
 
-def _what(arguments: Any) -> str:
+def _describe_command(arguments: Any) -> str:
     """Return the playbooks and the limit of the command line, without variables, which may be secrets."""
-    books = " ".join(os.path.basename(name) for name in arguments.get("args") or ()) or "ansible"
+    playbooks = " ".join(os.path.basename(name) for name in arguments.get("args") or ()) or "ansible"
     limit = arguments.get("subset")
-    return "%s --limit %s" % (books, limit) if limit else books
+    return "%s --limit %s" % (playbooks, limit) if limit else playbooks
 
 
 def starts_own_playbook() -> bool:

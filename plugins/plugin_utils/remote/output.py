@@ -27,11 +27,11 @@ class NoOutput(Failure):
 
     kind = "output.missing"
 
-    def __init__(self, answer: Mapping[str, Any]) -> None:
+    def __init__(self, result: Mapping[str, Any]) -> None:
         # With a terminal, the messages are in stdout, and stderr has only ssh's last line.
-        lines = "%s\n%s" % (answer.get("stdout", ""), answer.get("stderr", ""))
+        lines = "%s\n%s" % (result.get("stdout", ""), result.get("stderr", ""))
         messages = [line.strip() for line in lines.splitlines() if line.strip() and not line.startswith("Shared connection to ")]
-        super().__init__(" ".join(messages[-3:]).rstrip(".") or "the command printed nothing, exit status %s" % answer.get("rc"))
+        super().__init__(" ".join(messages[-3:]).rstrip(".") or "the command printed nothing, exit status %s" % result.get("rc"))
         self.needs_terminal = "you must have a tty to run sudo" in lines
         self.remedy = "Log in by hand and run: sudo sh -c id"
         if self.needs_terminal:
@@ -43,9 +43,9 @@ def framed(script: str) -> str:
     return 'echo "%s"\n%s\necho "%s"' % (BEGIN, script, END)
 
 
-def output_of(answer: Mapping[str, Any]) -> str:
-    """Return the output between the markers. `answer` has the stdout, stderr and rc of the command."""
-    match = _FRAMED.search(str(answer.get("stdout", "")))
+def output_of(result: Mapping[str, Any]) -> str:
+    """Return the output between the markers. `result` has the stdout, stderr and rc of the command."""
+    match = _FRAMED.search(str(result.get("stdout", "")))
     if not match:
-        raise NoOutput(answer)
+        raise NoOutput(result)
     return match[1]

@@ -55,9 +55,9 @@ def read_cluster(action: Any, request: Mapping[str, Any], variables: dict[str, A
     if action._connection.is_pipelining_enabled():
         params = {name: request.get(name, spec.get("default")) for name, spec in options.LOOK.items()}
         # If the host's command ends before it has read all input, ssh reports the host as unreachable.
-        answer = action._low_level_execute_command(python_of(action, variables) + " || cat >/dev/null", in_data=program(params))
+        result = action._low_level_execute_command(python_of(action, variables) + " || cat >/dev/null", in_data=program(params))
         try:
-            return dict(json.loads(output.output_of(answer)))
+            return dict(json.loads(output.output_of(result)))
         except output.NoOutput as error:
             if error.needs_terminal:
                 # The module would fail for the same reason, with a confusing message about JSON.
@@ -73,8 +73,8 @@ def program(params: Mapping[str, Any]) -> bytes:
     sources = {".".join(names[:count]): "" for count in range(1, len(names) + 1)}
     for package in PACKAGES:
         for path in [ROOT / package] if package.endswith(".py") else (ROOT / package).glob("*.py"):
-            inner = path.relative_to(ROOT).with_suffix("").parts
-            sources[".".join([*names, *(part for part in inner if part != "__init__")])] = path.read_text(encoding="utf-8")
+            parts = path.relative_to(ROOT).with_suffix("").parts
+            sources[".".join([*names, *(part for part in parts if part != "__init__")])] = path.read_text(encoding="utf-8")
     values = {"sources": _packed(sources), "params": _packed(params), "utils": module_utils.__name__, "begin": output.BEGIN, "end": output.END}
     return (_PROGRAM % values).encode()
 

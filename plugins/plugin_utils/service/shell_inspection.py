@@ -54,25 +54,25 @@ class NotSeen(Failure):
 def script(desired: Desired, provides: Sequence[str] = ()) -> str:
     """Return the script to run as root on the host. provides: paths that belong to the required packages."""
     layout = desired.layout
-    outside = [wanted.path for wanted in desired.outside]
+    outside = [file.path for file in desired.outside]
     links = [path for path, _target in desired.links]
 
-    def words(paths: Sequence[str]) -> str:
+    def quote_all(paths: Sequence[str]) -> str:
         return " ".join(shlex.quote(path) for path in paths)
 
     return _SCRIPT % {
-        "paths": words([layout.root, layout.generations, *outside, *links, *provides]),
-        "folders": words([layout.generations, desired.directory]),
-        "links": words([*(layout.link(name) for name in inspect.LINKS), *links]),
-        "digests": words([*(posixpath.join(desired.directory, name) for name in desired.texts), *outside, layout.unit]),
-        "texts": words([posixpath.join(desired.directory, MANIFEST), layout.record, layout.distrusted]),
+        "paths": quote_all([layout.root, layout.generations, *outside, *links, *provides]),
+        "folders": quote_all([layout.generations, desired.directory]),
+        "links": quote_all([*(layout.link(name) for name in inspect.LINKS), *links]),
+        "digests": quote_all([*(posixpath.join(desired.directory, name) for name in desired.texts), *outside, layout.unit]),
+        "texts": quote_all([posixpath.join(desired.directory, MANIFEST), layout.record, layout.distrusted]),
         "group": shlex.quote(desired.group),
         "root": shlex.quote(layout.root),
         "lock": shlex.quote(layout.lock),
         "service": shlex.quote(layout.service),
         "properties": inspect.PROPERTIES,
         "mark": MARK,
-        "image": words(image.question(desired.image)) + " >/dev/null 2>&1 && echo image" if desired.image else "",
+        "image": quote_all(image.question(desired.image)) + " >/dev/null 2>&1 && echo image" if desired.image else "",
     }
 
 
@@ -80,10 +80,10 @@ def unchanged(desired: Desired, options: Mapping[str, Any], output: str) -> Opti
     """Return the module's result if the script's output shows no difference, else None."""
     try:
         host = _Seen(desired, output)
-        found = inspect.found(host, desired)
-        steps = plan.plan(desired, found, options["state"], options["force"], options["keep"])
+        state = inspect.found(host, desired)
+        steps = plan.plan(desired, state, options["state"], options["force"], options["keep"])
         missing = [package for package in options["packages"] if host.stat(package["provides"]) is None]
-        return None if steps or missing else service_run.outcome(host, desired, found, steps)
+        return None if steps or missing else service_run.outcome(host, desired, state, steps)
     except (NotSeen, ValueError, LookupError):
         return None
 
@@ -107,8 +107,8 @@ class _Seen(Looking):
             raise NotSeen(desired.layout.lock)
         sections: Dict[str, List[str]] = {}
         for line in lines:
-            word, _blank, rest = line.partition(" ")
-            sections.setdefault(word, []).append(rest)
+            keyword, _blank, rest = line.partition(" ")
+            sections.setdefault(keyword, []).append(rest)
         self._layout: Layout = desired.layout
         self._directory = desired.directory
         self._stats = dict(_stat(line) for line in sections.get("stat", ()))
@@ -121,7 +121,7 @@ class _Seen(Looking):
         # The module handles a missing image or an engine that doesn't answer.
         self._image = image.question(desired.image) if desired.image and "image" in sections else []
         self._generation = "".join("%s=%s\0" % (MARK, line) for line in sections.get("generation", ()))
-        contents = [*desired.texts.values(), *(wanted.content.encode() for wanted in desired.outside)]
+        contents = [*desired.texts.values(), *(file.content.encode() for file in desired.outside)]
         self._contents = {hashlib.sha256(content).hexdigest(): content for content in contents}
 
     def read(self, path: str) -> Optional[bytes]:
@@ -145,7 +145,7 @@ class _Seen(Looking):
     def names(self, path: str) -> List[str]:
         if path not in (self._layout.generations, self._directory):
             raise NotSeen(path)
-        return sorted(posixpath.basename(one) for one in self._stats if posixpath.dirname(one) == path)
+        return sorted(posixpath.basename(entry) for entry in self._stats if posixpath.dirname(entry) == path)
 
     def target(self, path: str) -> Optional[str]:
         return self._targets.get(path)

@@ -66,40 +66,40 @@ class StatusFinding:
 def document(
     topology: Topology,
     info: Mapping[str, Any],
-    looks: Mapping[str, Optional[HostLook]],
+    host_states: Mapping[str, Optional[HostLook]],
     now: datetime,
     drift: Optional[Sequence[SiteChange]] = None,
     open_ports: Sequence[StatusFinding] = (),
 ) -> dict[str, Any]:
-    """Return the document in JSON types. info: the result of cluster_info. looks: the checked inventory hosts, None if unreachable.
+    """Return the document in JSON types. info: the result of cluster_info. host_states: by inventory host, None if unreachable.
 
     drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory. open_ports: see open_ports.py.
     """
-    observed = Observation.from_dict(info["observation"])
-    overview = summary(topology, observed)
+    observation = Observation.from_dict(info["observation"])
+    overview = summary(topology, observation)
     schedule = info.get("schedule") or {}
-    away = _away(topology, observed)
-    entry = observed.cluster.entry if observed.cluster else None
+    downtimes = _away(topology, observation)
+    entry = observation.cluster.entry if observation.cluster else None
     # An interrupted repair must be completed first, even before a downtime ends.
-    cut_off = topology.static and entry is not None and entry.topology_type != "static"
+    is_repair_interrupted = topology.static and entry is not None and entry.topology_type != "static"
     findings = [
-        *_problems(topology, observed, away, looks),
-        *_downtimes(away, cut_off),
-        *_moves(topology, observed, bool(schedule.get("frozen"))),
-        *_hosts(looks),
-        *_drift(drift or ()),
+        *_problems(topology, observation, downtimes, host_states),
+        *_downtime_findings(downtimes, is_repair_interrupted),
+        *_moves(topology, observation, bool(schedule.get("frozen"))),
+        *_hosts(host_states),
+        *_drift_findings(drift or ()),
         *open_ports,
-        *_snapshots(info.get("snapshot"), observed.leader is not None, looks, now),
+        *_snapshot_findings(info.get("snapshot"), observation.leader is not None, host_states, now),
     ]
     return {
         "schema": SCHEMA,
         "at": journal.text_of(now),
         **{name: overview[name] for name in ("cluster", "topology_type", "healthy", "simulator", "leader", "shard_total", "cures", "endpoint")},
         "needs_login": any(node.users_file for node in topology.nodes),
-        "view_known": observed.cluster is not None and observed.cluster.view is not None,
-        "members": [_member(topology, observed, looks, host, member) for host, member in overview["members"].items()],
-        "nodes": [_node(topology, observed, looks, host, node) for host, node in overview["nodes"].items()],
-        "findings": [asdict(finding if cut_off else _possible(finding, away)) for finding in findings],
+        "view_known": observation.cluster is not None and observation.cluster.view is not None,
+        "members": [_member(topology, observation, host_states, host, member) for host, member in overview["members"].items()],
+        "nodes": [_node(topology, observation, host_states, host, node) for host, node in overview["nodes"].items()],
+        "findings": [asdict(finding if is_repair_interrupted else _with_downtime_end(finding, downtimes)) for finding in findings],
         "procedures": schedule.get("procedures"),
         "drift": None if drift is None else [asdict(change) for change in drift],
         "operation": info.get("operation"),
@@ -108,72 +108,76 @@ def document(
     }
 
 
-def _member(topology: Topology, observed: Observation, looks: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
-    state, leading = observed.member(host), observed.member(observed.leader or "")
+def _member(
+    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]
+) -> dict[str, Any]:
+    state, leader = observation.member(host), observation.member(observation.leader or "")
     applied = state.applied if state else None
-    known = applied is not None and leading is not None and leading.applied is not None
+    is_lag_known = applied is not None and leader is not None and leader.applied is not None
     member = topology.member(host)
     return {
         "host": host,
         **overview,
         "learner": state.learner if state else None,
         "database_bytes": state.database_bytes if state else None,
-        "entries_behind": max(0, leading.applied - applied) if known else None,  # type: ignore[union-attr, operator]
-        "service": _service(looks, host, "horaemeta"),
-        "keeper": _service(looks, host, "horaedb-shard-keeper"),
-        "disk": _disk(looks, host, member.data_dir if member else ""),
+        "entries_behind": max(0, leader.applied - applied) if is_lag_known else None,  # type: ignore[union-attr, operator]
+        "service": _service(host_states, host, "horaemeta"),
+        "keeper": _service(host_states, host, "horaedb-shard-keeper"),
+        "disk": _disk(host_states, host, member.data_dir if member else ""),
     }
 
 
-def _node(topology: Topology, observed: Observation, looks: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
-    record = observed.cluster.record if observed.cluster else None
+def _node(
+    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]
+) -> dict[str, Any]:
+    record = observation.cluster.record if observation.cluster else None
     node = topology.node(host)
     return {
         "host": host,
         **overview,
         "recorded_shards": sorted(shard for shard, name in record.shards.items() if name == overview["name"]) if record else None,
-        "service": _service(looks, host, "horaedb"),
-        "proxy": _service(looks, host, "horaedb-meta-proxy"),
-        "disk": _disk(looks, host, node.data_dir if node else ""),
+        "service": _service(host_states, host, "horaedb"),
+        "proxy": _service(host_states, host, "horaedb-meta-proxy"),
+        "disk": _disk(host_states, host, node.data_dir if node else ""),
     }
 
 
-def _service(looks: Mapping[str, Optional[HostLook]], host: str, unit: str) -> Optional[dict[str, Any]]:
-    look = looks.get(host)
-    service = look.services.get(unit) if look else None
+def _service(host_states: Mapping[str, Optional[HostLook]], host: str, unit: str) -> Optional[dict[str, Any]]:
+    host_state = host_states.get(host)
+    service = host_state.services.get(unit) if host_state else None
     return asdict(service) if service else None
 
 
-def _disk(looks: Mapping[str, Optional[HostLook]], host: str, path: str) -> Optional[dict[str, Any]]:
-    look = looks.get(host)
-    disk = look.disks.get(os.path.normpath(path)) if look else None
+def _disk(host_states: Mapping[str, Optional[HostLook]], host: str, path: str) -> Optional[dict[str, Any]]:
+    host_state = host_states.get(host)
+    disk = host_state.disks.get(os.path.normpath(path)) if host_state else None
     return asdict(disk) if disk else None
 
 
-def _away(topology: Topology, observed: Observation) -> Downtimes:
+def _away(topology: Topology, observation: Observation) -> Downtimes:
     """Return the planned downtimes. In dynamic topology, skip data nodes that were removed, because their downtime can't be ended."""
-    noted = observed.cluster.downtimes if observed.cluster else {}
-    return {host: one for host, one in sorted(noted.items()) if topology.static or topology.node(host)}
+    recorded = observation.cluster.downtimes if observation.cluster else {}
+    return {host: downtime for host, downtime in sorted(recorded.items()) if topology.static or topology.node(host)}
 
 
-def _problems(topology: Topology, observed: Observation, away: Downtimes, looks: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
+def _problems(topology: Topology, observation: Observation, downtimes: Downtimes, host_states: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
     # A node in a planned downtime isn't a problem. Shards that no node serves are reported separately.
-    meant = [checks.node_problem(topology, observed, host) for host in away]
-    for problem in checks.problems(topology, observed):
-        if problem not in meant:
-            yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observed, problem, looks), problem.kind)
+    expected = [checks.node_problem(topology, observation, host) for host in downtimes]
+    for problem in checks.problems(topology, observation):
+        if problem not in expected:
+            yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observation, problem, host_states), problem.kind)
 
 
-def _remedy(topology: Topology, observed: Observation, problem: checks.Problem, looks: Mapping[str, Optional[HostLook]]) -> str:
-    if problem.kind == checks.SHARD and observed.silent_nodes:
+def _remedy(topology: Topology, observation: Observation, problem: checks.Problem, host_states: Mapping[str, Optional[HostLook]]) -> str:
+    if problem.kind == checks.SHARD and observation.silent_nodes:
         return "This is normal for a few seconds after an election. Start the data nodes that don't answer, and check again."
     if problem.kind == checks.SILENT and problem.host is None:
         return "These tables are unavailable. horaedb.cluster.site starts a stopped data node."
-    silent = [member for member in topology.members if (state := observed.member(member.host)) and not state.reachable]
-    if problem.kind != checks.SILENT or problem not in [checks.member_problem(topology, observed, member.host) for member in silent]:
+    silent = [member for member in topology.members if (state := observation.member(member.host)) and not state.reachable]
+    if problem.kind != checks.SILENT or problem not in [checks.member_problem(topology, observation, member.host) for member in silent]:
         return REMEDIES.get(problem.kind, "")
     # The directory of a member that isn't installed yet is missing too.
-    missing = {m.host: m.data_dir for m in silent if _service(looks, m.host, "horaemeta") and not _disk(looks, m.host, m.data_dir)}
+    missing = {m.host: m.data_dir for m in silent if _service(host_states, m.host, "horaemeta") and not _disk(host_states, m.host, m.data_dir)}
     replacement = "replace_member -e horaemeta_replace=%s" % problem.host
     if problem.host in missing:
         playbook = "restore" if 2 * len(missing) >= len(topology.members) else replacement
@@ -183,83 +187,91 @@ def _remedy(topology: Topology, observed: Observation, problem: checks.Problem, 
     return "Check its log on that host. horaedb.cluster.site starts a stopped member. If its disk is lost, run horaedb.cluster.%s" % replacement
 
 
-def _downtimes(away: Downtimes, cut_off: bool) -> Iterator[StatusFinding]:
-    for host, one in away.items():
+def _downtime_findings(downtimes: Downtimes, is_repair_interrupted: bool) -> Iterator[StatusFinding]:
+    for host, downtime in downtimes.items():
         yield StatusFinding(
-            WARNING, host, "it is %s" % one, "Run horaedb.cluster.repair first." if cut_off else "To end the downtime, run %s." % (END % host), "downtime"
+            WARNING,
+            host,
+            "it is %s" % downtime,
+            "Run horaedb.cluster.repair first." if is_repair_interrupted else "To end the downtime, run %s." % (END % host),
+            "downtime",
         )
 
 
-def _possible(finding: StatusFinding, away: Downtimes) -> StatusFinding:
+def _with_downtime_end(finding: StatusFinding, downtimes: Downtimes) -> StatusFinding:
     """Add the end of the downtime to remedies that are refused during a downtime."""
-    if not away or not any(name in finding.remedy for name in REFUSED):
+    if not downtimes or not any(name in finding.remedy for name in REFUSED):
         return finding
-    return replace(finding, remedy="%s Before that, run %s." % (finding.remedy, END % next(iter(away))))
+    return replace(finding, remedy="%s Before that, run %s." % (finding.remedy, END % next(iter(downtimes))))
 
 
-def _moves(topology: Topology, observed: Observation, frozen: bool) -> Iterator[StatusFinding]:
+def _moves(topology: Topology, observation: Observation, frozen: bool) -> Iterator[StatusFinding]:
     """Yield the findings about moved shards in dynamic topology."""
     if frozen:
-        what = "HoraeMeta's scheduler is frozen, so the shards of a failed data node stay unavailable"
-        yield StatusFinding(WARNING, None, what, "Unfreeze it with the module horaedb.cluster.shard. A change of leader also unfreezes it.", "frozen")
-    for host in moved_shards.former_owners(topology, observed):
+        message = "HoraeMeta's scheduler is frozen, so the shards of a failed data node stay unavailable"
+        yield StatusFinding(WARNING, None, message, "Unfreeze it with the module horaedb.cluster.shard. A change of leader also unfreezes it.", "frozen")
+    for host in moved_shards.former_owners(topology, observation):
         # A stopped node doesn't need a restart.
-        if host in observed.silent_nodes:
+        if host in observation.silent_nodes:
             continue
-        what = "it gave shards to other data nodes, and HoraeDB may lose rows if one returns before the next restart"
-        yield StatusFinding(WARNING, host, what, "Run horaedb.cluster.site, which restarts it.", "gave-shards")
+        message = "it gave shards to other data nodes, and HoraeDB may lose rows if one returns before the next restart"
+        yield StatusFinding(WARNING, host, message, "Run horaedb.cluster.site, which restarts it.", "gave-shards")
 
 
-def _hosts(looks: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
-    for host, look in looks.items():
-        if look is None:
-            what = "the command that reads its services and disks didn't run"
-            yield StatusFinding(WARNING, host, what, "Log in with ssh and run: sudo sh -c id", "unreachable")
+def _hosts(host_states: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
+    for host, host_state in host_states.items():
+        if host_state is None:
+            message = "the command that reads its services and disks didn't run"
+            yield StatusFinding(WARNING, host, message, "Log in with ssh and run: sudo sh -c id", "unreachable")
             continue
-        for unit, service in look.services.items():
+        for unit, service in host_state.services.items():
             if service.restarts >= MANY_RESTARTS and (service.uptime_seconds or 0) < RECOVERED_SECONDS:
-                what = "systemd has restarted %s %d times, most recently within the last hour" % (unit, service.restarts)
-                yield StatusFinding(WARNING, host, what, "Check its log on that host.", "restarts")
+                message = "systemd has restarted %s %d times, most recently within the last hour" % (unit, service.restarts)
+                yield StatusFinding(WARNING, host, message, "Check its log on that host.", "restarts")
             if not service.active and unit in ("horaedb-meta-proxy", "horaedb-shard-keeper", "horaedb-https"):
                 yield StatusFinding(
                     WARNING, host, "%s isn't running" % unit, "Run horaedb.cluster.site, which starts it unless the inventory disables it.", "stopped"
                 )
-        for path, disk in look.disks.items():
+        for path, disk in host_state.disks.items():
             # Skip a directory inside another one on the same disk.
-            if any(path.startswith(other + "/") and disk.total_bytes == outer.total_bytes for other, outer in look.disks.items()):
+            if any(path.startswith(other + "/") and disk.total_bytes == outer.total_bytes for other, outer in host_state.disks.items()):
                 continue
             if disk.free_bytes < LITTLE_SPACE * disk.total_bytes:
-                what = "only %.0f%% of the disk of %s is free" % (100 * disk.free_bytes / disk.total_bytes, path)
-                yield StatusFinding(WARNING, host, what, "Free some space.", "disk")
+                message = "only %.0f%% of the disk of %s is free" % (100 * disk.free_bytes / disk.total_bytes, path)
+                yield StatusFinding(WARNING, host, message, "Free some space.", "disk")
 
 
-def _drift(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
-    for one in drift:
-        if one.known:
-            what = "it differs from the inventory: horaedb.cluster.site would %s %s" % (one.what, one.daemon)
-            yield StatusFinding(WARNING, one.host, what, "horaedb.cluster.plan shows the necessary restarts.", "drift")
+def _drift_findings(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
+    for change in drift:
+        if change.known:
+            message = "it differs from the inventory: horaedb.cluster.site would %s %s" % (change.what, change.daemon)
+            yield StatusFinding(WARNING, change.host, message, "horaedb.cluster.plan shows the necessary restarts.", "drift")
         else:
-            what = "%s can't be compared with the inventory: %s" % (one.daemon, one.what)
-            yield StatusFinding(WARNING, one.host, what, "horaedb.cluster.site would fail in the same way.", "drift")
+            message = "%s can't be compared with the inventory: %s" % (change.daemon, change.what)
+            yield StatusFinding(WARNING, change.host, message, "horaedb.cluster.site would fail in the same way.", "drift")
 
 
-def _snapshots(snapshot: Optional[Mapping[str, Any]], known: bool, looks: Mapping[str, Optional[HostLook]], now: datetime) -> Iterator[StatusFinding]:
+def _snapshot_findings(
+    snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: Mapping[str, Optional[HostLook]], now: datetime
+) -> Iterator[StatusFinding]:
     remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups."
-    if snapshot is None and not known:
-        snapshot_dir = next((look.snapshot_dir for look in looks.values() if look and look.snapshot_dir), "horaemeta_snapshot_dir")
-        what = "without a leader, the time of the last metadata backup can't be read"
-        yield StatusFinding(WARNING, None, what, "The snapshots are in %s on the members." % snapshot_dir, "snapshot")
+    if snapshot is None and not has_leader:
+        snapshot_dir = next((state.snapshot_dir for state in host_states.values() if state and state.snapshot_dir), "horaemeta_snapshot_dir")
+        message = "without a leader, the time of the last metadata backup can't be read"
+        yield StatusFinding(WARNING, None, message, "The snapshots are in %s on the members." % snapshot_dir, "snapshot")
     elif snapshot is None:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata has never been saved", remedy, "snapshot")
     elif (days := (now - journal.time_of(snapshot["at"])).days) >= OLD_SNAPSHOT_DAYS:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata was last saved %d days ago" % days, remedy, "snapshot")
-    elif folder := _folder_without(snapshot, looks):
-        yield StatusFinding(WARNING, snapshot["host"], "the last snapshot of the metadata is no longer in %s, here or on another member" % folder, remedy, "snapshot")
+    elif folder := _dir_of_missing_snapshot(snapshot, host_states):
+        yield StatusFinding(
+            WARNING, snapshot["host"], "the last snapshot of the metadata is no longer in %s, here or on another member" % folder, remedy, "snapshot"
+        )
 
 
-def _folder_without(snapshot: Mapping[str, Any], looks: Mapping[str, Optional[HostLook]]) -> str:
+def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: Mapping[str, Optional[HostLook]]) -> str:
     """Return the snapshot directory of the recorded member, if no member has a snapshot from that time. Empty otherwise."""
     earliest = (journal.time_of(snapshot["at"]) - SNAPSHOT_DURATION).strftime("%Y%m%dT%H%M%SZ")
-    recorded = looks.get(snapshot["host"])
-    exists = any(name >= earliest for look in looks.values() if look for name in look.snapshots)
+    recorded = host_states.get(snapshot["host"])
+    exists = any(name >= earliest for state in host_states.values() if state for name in state.snapshots)
     return recorded.snapshot_dir if recorded and not exists else ""

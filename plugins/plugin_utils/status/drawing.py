@@ -21,26 +21,26 @@ def drawing(document: Mapping[str, Any]) -> Element:
     mapped = {shard for node in nodes for shard in node["shards"]}
     # Without the shard map, the forgotten shards are unknown.
     cells = [list(_cells(node, mapped)) if document["view_known"] else [] for node in nodes]
-    below = HEAD + 8 + CELL * max((-(-len(one) // CELLS) for one in cells), default=0)
+    node_height = HEAD + 8 + CELL * max((-(-len(node_cells) // CELLS) for node_cells in cells), default=0)
     columns = min(A_ROW, max(len(members), len(nodes), 1))
     width = columns * (WIDTH + GAP) - GAP + 4
-    first = -(-len(members) // A_ROW) * (HEAD + GAP) - GAP
-    storage = first + WIRES + -(-len(nodes) // A_ROW) * (below + GAP)
-    height = storage + STORAGE if document["topology_type"] == "dynamic" else storage - GAP
-    words = "%d members and %d data nodes with %s shards" % (len(members), len(nodes), len(mapped) if document["view_known"] else "unknown")
-    svg = Element("svg", {"width": str(width), "height": str(height + 4), "viewBox": "-2 -2 %d %d" % (width, height + 4), "role": "img", "aria-label": words})
-    _wires(svg, first, members, nodes)
+    members_height = -(-len(members) // A_ROW) * (HEAD + GAP) - GAP
+    storage_top = members_height + WIRES + -(-len(nodes) // A_ROW) * (node_height + GAP)
+    height = storage_top + STORAGE if document["topology_type"] == "dynamic" else storage_top - GAP
+    label = "%d members and %d data nodes with %s shards" % (len(members), len(nodes), len(mapped) if document["view_known"] else "unknown")
+    svg = Element("svg", {"width": str(width), "height": str(height + 4), "viewBox": "-2 -2 %d %d" % (width, height + 4), "role": "img", "aria-label": label})
+    _wires(svg, members_height, members, nodes)
     for index, member in enumerate(members):
         role = "leader" if member["leads"] else "learner" if member["learner"] else "member"
         _box(svg, _place(index, HEAD, 0), HEAD, member, "%s, %s" % (role, member["state"]), member["leads"])
     for index, (node, shards) in enumerate(zip(nodes, cells)):
-        left, top = _place(index, below, first + WIRES)
+        left, top = _place(index, node_height, members_height + WIRES)
         state = "away on purpose" if node["downtime"] else "healthy" if node["healthy"] else "not healthy"
-        _box(svg, (left, top), below, node, "data node, %s" % state, False)
+        _box(svg, (left, top), node_height, node, "data node, %s" % state, False)
         for number, (shard, kind) in enumerate(shards):
             _shard(svg, left + 8 + number % CELLS * CELL, top + HEAD + number // CELLS * CELL, shard, kind)
     if document["topology_type"] == "dynamic":
-        _storage(svg, storage, width - 4)
+        _storage(svg, storage_top, width - 4)
     return svg
 
 
@@ -67,12 +67,12 @@ def _place(index: int, height: int, top: int) -> tuple[int, int]:
     return column * (WIDTH + GAP), top + row * (height + GAP)
 
 
-def _wires(svg: Element, first: int, members: Sequence[Any], nodes: Sequence[Any]) -> None:
+def _wires(svg: Element, members_height: int, members: Sequence[Any], nodes: Sequence[Any]) -> None:
     """Draw one line between the rows, with a branch to every adjacent box."""
-    middle = first + WIRES // 2
+    middle = members_height + WIRES // 2
     last = (len(members) - 1) % A_ROW + 1 if members else 0
     above, beneath = [_middle(column) for column in range(last)], [_middle(column) for column in range(min(A_ROW, len(nodes)))]
-    lines = ["M%d %dV%d" % (x, first, middle) for x in above] + ["M%d %dV%d" % (x, middle, first + WIRES) for x in beneath]
+    lines = ["M%d %dV%d" % (x, members_height, middle) for x in above] + ["M%d %dV%d" % (x, middle, members_height + WIRES) for x in beneath]
     if ends := above + beneath:
         lines.append("M%d %dH%d" % (min(ends), middle, max(ends)))
     SubElement(svg, "path", {"class": "wire", "d": "".join(lines)})
@@ -82,8 +82,8 @@ def _middle(column: int) -> int:
     return column * (WIDTH + GAP) + WIDTH // 2
 
 
-def _box(svg: Element, at: tuple[int, int], height: int, entry: Mapping[str, Any], state: str, leads: bool) -> None:
-    left, top = at
+def _box(svg: Element, position: tuple[int, int], height: int, entry: Mapping[str, Any], state: str, leads: bool) -> None:
+    left, top = position
     kind = "box" + (" sick" if not entry["healthy"] else " leads" if leads else "")
     SubElement(svg, "rect", {"class": kind, "x": str(left), "y": str(top), "width": str(WIDTH), "height": str(height), "rx": "6"})
     lines = (("host", entry["host"]), ("quiet", str(entry["address"]).removeprefix("http://")), ("", state))

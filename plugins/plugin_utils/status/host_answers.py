@@ -32,10 +32,10 @@ class HostAnswers:
     open_ports: Sequence[StatusFinding]
 
 
-def _output(answer: Mapping[str, Any]) -> str:
-    """Return the output of the command, or an empty text if the host was unreachable or the command didn't run."""
+def _output(result: Mapping[str, Any]) -> str:
+    """Return the output of the command, or an empty string if the host was unreachable or the command didn't run."""
     try:
-        return output.output_of(plain(answer))
+        return output.output_of(plain(result))
     except output.NoOutput:
         return ""
 
@@ -43,13 +43,13 @@ def _output(answer: Mapping[str, Any]) -> str:
 def collect_answers(topology: Topology, hostvars: Mapping[str, Any], expected: Collection[str], registered: str) -> HostAnswers:
     """Collect the answers. expected: the hosts of this run. registered: the variable with the result of the filter status_command."""
     # Read hostvars once per host, because Ansible merges a host's variables on every access.
-    known = {host: hostvars[host] for host in topology.hosts}
-    answers = {host: answer for host in known if (answer := _output(known[host].get(registered) or {}))}
-    foreseen = role_results.daemon_results(known, topology.hosts)
-    compared = any(result for daemons in foreseen.values() for result in daemons.values())
+    variables = {host: hostvars[host] for host in topology.hosts}
+    outputs = {host: stdout for host in variables if (stdout := _output(variables[host].get(registered) or {}))}
+    check_results = role_results.daemon_results(variables, topology.hosts)
+    is_compared = any(result for daemons in check_results.values() for result in daemons.values())
     return HostAnswers(
-        host_state.with_former_places(topology, {host: host_state.runs_of(text) for host, text in answers.items()}),
-        {host: host_look.parse(answers[host]) if host in answers else None for host in topology.hosts if host in expected},
-        site_plan.changes(foreseen) if compared else None,
-        open_ports.findings(topology, {host: host_state.access_of(text) for host, text in answers.items()}, known),
+        host_state.with_former_places(topology, {host: host_state.runs_of(text) for host, text in outputs.items()}),
+        {host: host_look.parse(outputs[host]) if host in outputs else None for host in topology.hosts if host in expected},
+        site_plan.changes(check_results) if is_compared else None,
+        open_ports.findings(topology, {host: host_state.access_of(text) for host, text in outputs.items()}, variables),
     )

@@ -90,7 +90,7 @@ class HostLook:
 
 def units(topology: Topology, host: str) -> list[str]:
     """Return the units of the host's daemons. Missing units would cost time, because systemd searches for them on each call."""
-    return [unit for daemon, of_it in ((topology.member(host), MEMBER_UNITS), (topology.node(host), NODE_UNITS)) if daemon for unit in of_it]
+    return [unit for daemon, daemon_units in ((topology.member(host), MEMBER_UNITS), (topology.node(host), NODE_UNITS)) if daemon for unit in daemon_units]
 
 
 def directories(topology: Topology, host: str) -> list[str]:

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import UNITS
 
-# Lines per log, including the previous log, because the current one may be new. A failing daemon writes some lines per second.
+# Lines per log, including the previous log, because the current one may be new. A failing daemon writes a few lines a second.
 LINES = 5000
 _SCRIPT = """exec 2>&1
 part() { printf '\\n===== %%s\\n' "$*"; "$@"; }

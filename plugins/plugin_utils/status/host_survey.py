@@ -96,20 +96,20 @@ def parse(stdout: str) -> HostSurvey:
     for line in stdout.splitlines():
         name, _equals, value = line.strip().partition("=")
         if name == "disk":
-            path, kind, total, free, took = (*value.rsplit(" ", 4), "")[:5]
-            disks[path] = DiskSeen(kind, int(total) * 1024, int(free) * 1024, _each(took), values.pop("place", ""), values.pop("mounted", ""))
+            path, kind, total, free, seconds = (*value.rsplit(" ", 4), "")[:5]
+            disks[path] = DiskSeen(kind, int(total) * 1024, int(free) * 1024, _ms_per_write(seconds), values.pop("place", ""), values.pop("mounted", ""))
         else:
             values[name] = value
     if not {"sent", "clock"} <= set(values):
         raise ValueError("the output is %r" % stdout[-200:])
-    chosen = re.search(r"\[(\w+)\]", values.get("huge", ""))
+    huge_pages = re.search(r"\[(\w+)\]", values.get("huge", ""))
     return HostSurvey(
         ahead=float(values["clock"]) - float(values["sent"]),
         synchronized={"yes": True, "no": False}.get(values.get("synchronized", "")),
         memory_bytes=int(values.get("MemTotal", 0)) * 1024,
         available_bytes=int(values.get("MemAvailable", 0)) * 1024,
         swap_bytes=int(values.get("SwapTotal", 0)) * 1024,
-        huge_pages=chosen.group(1) if chosen else "",
+        huge_pages=huge_pages.group(1) if huge_pages else "",
         open_files=int(values.get("files") or FILES),
         name=values.get("name", ""),
         machine=values.get("machine", ""),
@@ -117,56 +117,56 @@ def parse(stdout: str) -> HostSurvey:
     )
 
 
-def _each(took: str) -> Optional[float]:
+def _ms_per_write(seconds: str) -> Optional[float]:
     try:
-        return round(1000 * float(took) / WRITES, 2)
+        return round(1000 * float(seconds) / WRITES, 2)
     except ValueError:
         return None
 
 
 def findings(surveys: Mapping[str, HostSurvey]) -> Iterator[StatusFinding]:
-    yield from _twins(surveys)
-    for host, seen in surveys.items():
-        apart = _apart(surveys, host)
-        if abs(apart) > CLOCKS_APART:
-            what = "the clock is %.1f s %s the other hosts" % (abs(apart), "ahead of" if apart > 0 else "behind")
-            yield StatusFinding(ERROR, host, what, "Install chrony or systemd-timesyncd.")
-        elif seen.synchronized is False:
+    yield from _clone_findings(surveys)
+    for host, survey in surveys.items():
+        offset = _clock_offset(surveys, host)
+        if abs(offset) > CLOCKS_APART:
+            message = "the clock is %.1f s %s the other hosts" % (abs(offset), "ahead of" if offset > 0 else "behind")
+            yield StatusFinding(ERROR, host, message, "Install chrony or systemd-timesyncd.")
+        elif survey.synchronized is False:
             yield StatusFinding(WARNING, host, "the clock isn't synchronized", "timedatectl set-ntp true")
-        if seen.available_bytes < LITTLE_MEMORY:
+        if survey.available_bytes < LITTLE_MEMORY:
             yield StatusFinding(
-                WARNING, host, "only %d MiB of memory are available" % (seen.available_bytes // 2**20), "HoraeDB needs more for its first tables."
+                WARNING, host, "only %d MiB of memory are available" % (survey.available_bytes // 2**20), "HoraeDB needs more for its first tables."
             )
-        if seen.swap_bytes:
+        if survey.swap_bytes:
             yield StatusFinding(
                 WARNING, host, "swap space is enabled, and a leader that waits for it loses its leadership", "Run swapoff --all, and remove it from /etc/fstab."
             )
-        if seen.huge_pages == "always":
+        if survey.huge_pages == "always":
             remedy = "echo madvise >/sys/kernel/mm/transparent_hugepage/enabled"
             yield StatusFinding(WARNING, host, "transparent huge pages are always enabled, which increases the memory use of databases", remedy)
-        if seen.open_files < FILES:
-            what = "a process may open only %d files, but the daemons' units require %d, so they wouldn't start" % (seen.open_files, FILES)
-            yield StatusFinding(ERROR, host, what, "Run sysctl fs.nr_open=1048576, and add it to /etc/sysctl.d.")
-        for path, disk in seen.disks.items():
+        if survey.open_files < FILES:
+            message = "a process may open only %d files, but the daemons' units require %d, so they wouldn't start" % (survey.open_files, FILES)
+            yield StatusFinding(ERROR, host, message, "Run sysctl fs.nr_open=1048576, and add it to /etc/sysctl.d.")
+        for path, disk in survey.disks.items():
             yield from _disk(host, path, disk)
 
 
-def _apart(surveys: Mapping[str, HostSurvey], host: str) -> float:
+def _clock_offset(surveys: Mapping[str, HostSurvey], host: str) -> float:
     """Return the seconds by which the clock is ahead of the others' median. With two middle values the nearer one counts, so that one wrong clock of three
     doesn't affect the others."""
     own = surveys[host].ahead
-    others = [one.ahead for name, one in surveys.items() if name != host] or [own]
+    others = [survey.ahead for name, survey in surveys.items() if name != host] or [own]
     return min(own - median_low(others), own - median_high(others), key=abs)
 
 
-def _twins(surveys: Mapping[str, HostSurvey]) -> Iterator[StatusFinding]:
+def _clone_findings(surveys: Mapping[str, HostSurvey]) -> Iterator[StatusFinding]:
     """Find hosts that were cloned from one disk."""
-    for host, seen in surveys.items():
-        if seen.name and seen.name in [other.name for name, other in surveys.items() if name != host]:
-            yield StatusFinding(WARNING, host, "another host is also named %s, so logs are ambiguous" % seen.name, "hostnamectl set-hostname")
-        if seen.machine and seen.machine in [other.machine for name, other in surveys.items() if name != host]:
-            what = "another host has the same /etc/machine-id, so DHCP may assign the same address to both"
-            yield StatusFinding(WARNING, host, what, "rm /etc/machine-id; systemd-machine-id-setup; reboot")
+    for host, survey in surveys.items():
+        if survey.name and survey.name in [other.name for name, other in surveys.items() if name != host]:
+            yield StatusFinding(WARNING, host, "another host is also named %s, so logs are ambiguous" % survey.name, "hostnamectl set-hostname")
+        if survey.machine and survey.machine in [other.machine for name, other in surveys.items() if name != host]:
+            message = "another host has the same /etc/machine-id, so DHCP may assign the same address to both"
+            yield StatusFinding(WARNING, host, message, "rm /etc/machine-id; systemd-machine-id-setup; reboot")
 
 
 def _disk(host: str, path: str, disk: DiskSeen) -> Iterator[StatusFinding]:
@@ -177,10 +177,10 @@ def _disk(host: str, path: str, disk: DiskSeen) -> Iterator[StatusFinding]:
     if disk.kind in NOT_A_DISK:
         yield StatusFinding(ERROR, host, "%s %s" % (path, NOT_A_DISK[disk.kind]), "Mount a local disk there.")
     if NO_BARRIER & {*disk.options.split(",")}:
-        what = "%s is mounted without write barriers, so a power cut can lose synced data" % path
-        yield StatusFinding(WARNING, host, what, "Remove this mount option.")
+        message = "%s is mounted without write barriers, so a power cut can lose synced data" % path
+        yield StatusFinding(WARNING, host, message, "Remove this mount option.")
     if disk.write_ms > SLOW_WRITE_MS:
-        what = "a small write to %s takes %.0f ms, but etcd needs %.0f ms or less" % (path, disk.write_ms, SLOW_WRITE_MS)
-        yield StatusFinding(WARNING, host, what, "Use a faster disk.")
+        message = "a small write to %s takes %.0f ms, but etcd needs %.0f ms or less" % (path, disk.write_ms, SLOW_WRITE_MS)
+        yield StatusFinding(WARNING, host, message, "Use a faster disk.")
     if disk.free_bytes < LITTLE_SPACE * disk.total_bytes:
         yield StatusFinding(WARNING, host, "only %.0f%% of the disk of %s is free" % (100 * disk.free_bytes / disk.total_bytes, path), "Free some space.")

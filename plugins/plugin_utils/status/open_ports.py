@@ -20,14 +20,14 @@ VARIABLE = "horaedb_cluster_firewall"
 
 
 def findings(topology: Topology, present: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any], is_deployed: bool = True) -> list[StatusFinding]:
-    """present: HostState.access by host. is_deployed: a table that the inventory wants must already be loaded."""
-    wanted = {host: Access.from_variables({**DEFAULTS, VARIABLE: role_results.value(hostvars, host, VARIABLE, None)}).firewall for host in present}
-    unprotected = [host for host in present if wanted[host] is None and topology.member(host) and not {"table", "ufw", "firewalld"} & set(present[host])]
-    unloaded = [host for host in present if wanted[host] and is_deployed and "table" not in present[host]]
+    """Return the findings. present: HostState.access by host. is_deployed: configured rules must be loaded."""
+    firewall = {host: Access.from_variables({**DEFAULTS, VARIABLE: role_results.value(hostvars, host, VARIABLE, None)}).firewall for host in present}
+    unprotected = [host for host in present if firewall[host] is None and topology.member(host) and not {"table", "ufw", "firewalld"} & set(present[host])]
+    unloaded = [host for host in present if firewall[host] and is_deployed and "table" not in present[host]]
     result = [StatusFinding(WARNING, host, "its firewall rules aren't loaded", "Run horaedb.cluster.site.", KIND) for host in unloaded]
     if unprotected:
-        what = "HoraeMeta's ports on %s answer anybody on the network, and have no password" % named(unprotected)
-        result.append(StatusFinding(WARNING, None, what, "Set %s to true, or to false if another firewall protects them." % VARIABLE, KIND))
+        message = "HoraeMeta's ports on %s answer anybody on the network, and have no password" % named(unprotected)
+        result.append(StatusFinding(WARNING, None, message, "Set %s to true, or to false if another firewall protects them." % VARIABLE, KIND))
     return result
 
 

@@ -84,30 +84,30 @@ def _sections(document: Mapping[str, Any]) -> dict[str, list[Element]]:
     operations = [journal.JournalEntry.from_json(json.dumps(entry)) for entry in document["journal"]]
     sections = {
         "Findings": [_findings(document["findings"])],
-        "Topology": [_wide("Topology", drawing(document)), _legend()],
+        "Topology": [_scrollable("Topology", drawing(document)), _legend()],
         "Members": [_table("Members", table.MEMBERS, map(table.member_row, document["members"]))],
         "Data nodes": [_table("Data nodes", table.NODES, table.node_rows(document))],
         "Services": [_table("Services", ("host", "service", "state", "version", "generation"), _services(document))],
         "Operations": [_table("Operations", ("since", "what", "who", "result", "seconds", ""), map(_operation, reversed(operations)), 6)],
-        "Outages of the leader": [_paragraph(one) for one in document["cures"]] or [_paragraph("There is no recorded outage.")],
+        "Outages of the leader": [_paragraph(outage) for outage in document["cures"]] or [_paragraph("There is no recorded outage.")],
     }
     return sections if operations else {name: content for name, content in sections.items() if name != "Operations"}
 
 
 def _services(document: Mapping[str, Any]) -> Iterator[Sequence[str]]:
     """Yield the daemons and their helper services. Services with the same generation have the same program, configuration and unit."""
-    for things, fields in ((document["members"], ("service", "keeper")), (document["nodes"], ("service", "proxy"))):
-        for thing in things:
+    for daemons, fields in ((document["members"], ("service", "keeper")), (document["nodes"], ("service", "proxy"))):
+        for daemon in daemons:
             for field in fields:
-                if service := thing[field]:
-                    name = {"keeper": "shard_keeper", "proxy": "meta_proxy"}.get(field, "horaemeta" if "keeper" in thing else "horaedb")
-                    yield thing["host"], name, "runs" if service["active"] else "stopped", table.version(service) or "-", service["generation"] or "-"
+                if service := daemon[field]:
+                    name = {"keeper": "shard_keeper", "proxy": "meta_proxy"}.get(field, "horaemeta" if "keeper" in daemon else "horaedb")
+                    yield daemon["host"], name, "runs" if service["active"] else "stopped", table.version(service) or "-", service["generation"] or "-"
 
 
 def _findings(findings: Sequence[Mapping[str, Any]]) -> Element:
     if not findings:
         return _paragraph("There are no findings.")
-    rows = [("problem" if one["severity"] == ERROR else "warning", one["host"] or "", one["what"], one["remedy"]) for one in findings]
+    rows = [("problem" if finding["severity"] == ERROR else "warning", finding["host"] or "", finding["what"], finding["remedy"]) for finding in findings]
     return _table("Findings", ("", "host", "what", "what to do"), rows, 3)
 
 
@@ -115,8 +115,8 @@ def _operation(entry: journal.JournalEntry) -> Sequence[str]:
     operation = entry.operation
     seconds = "%.0f" % (journal.time_of(entry.ended) - journal.time_of(operation.since)).total_seconds() if entry.ended else ""
     message = journal.headline(entry.message) if entry.message and entry.result != journal.OK else ""
-    what = "; ".join([*journal.changes(entry.before, entry.after), *([message] if message else [])])
-    return operation.since, operation.what, "%s on %s" % (operation.who, operation.controller), entry.result, seconds, what
+    details = "; ".join([*journal.changes(entry.before, entry.after), *([message] if message else [])])
+    return operation.since, operation.what, "%s on %s" % (operation.who, operation.controller), entry.result, seconds, details
 
 
 _TONES = {
@@ -128,19 +128,19 @@ _TONES = {
 
 def _table(name: str, heads: Iterable[str], rows: Iterable[Sequence[str]], text: int = 99) -> Element:
     """text: the first column with sentences, which may wrap."""
-    made = Element("table")
-    top = _add(_add(made, "thead"), "tr")
+    element = Element("table")
+    header_row = _add(_add(element, "thead"), "tr")
     for head in heads:
-        _add(top, "th", head, scope="col")
-    body = _add(made, "tbody")
+        _add(header_row, "th", head, scope="col")
+    body = _add(element, "tbody")
     for row in rows:
         line = _add(body, "tr")
         for number, cell in enumerate(row, 1):
             _add(line, "td", cell, **{"class": _TONES.get(cell) or ("text" if number >= text else "")})
-    return _wide(name, made)
+    return _scrollable(name, element)
 
 
-def _wide(name: str, content: Element) -> Element:
+def _scrollable(name: str, content: Element) -> Element:
     """Make wide content scrollable, also with the keyboard."""
     box = Element("div", {"class": "wide", "tabindex": "0", "role": "region", "aria-label": name})
     box.append(content)
@@ -158,12 +158,12 @@ def _legend() -> Element:
 
 
 def _paragraph(text: str) -> Element:
-    made = Element("p")
-    made.text = text
-    return made
+    paragraph = Element("p")
+    paragraph.text = text
+    return paragraph
 
 
 def _add(parent: Element, tag: str, text: str = "", **attributes: str) -> Element:
-    made = SubElement(parent, tag, {name: value for name, value in attributes.items() if value})
-    made.text = text or None
-    return made
+    element = SubElement(parent, tag, {name: value for name, value in attributes.items() if value})
+    element.text = text or None
+    return element

@@ -19,39 +19,39 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_survey
 Tried = Mapping[str, Mapping[str, Any]]
 
 
-def findings(surveys: Mapping[str, HostSurvey], tried: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[StatusFinding]:
+def findings(surveys: Mapping[str, HostSurvey], connections: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[StatusFinding]:
     """Return the findings, errors first. Equal findings of several hosts are combined, and `host` names all of them."""
     hosts: dict[tuple[str, str, str], list[str]] = {}
-    for one in host_survey.findings(surveys):
-        hosts.setdefault((one.severity, one.what, one.remedy), []).append(one.host or "")
-    problems = [StatusFinding(severity, ", ".join(named), what, remedy) for (severity, what, remedy), named in hosts.items()]
-    for fault in connection_rules.problems(tried):
-        target = ", ".join(fault.hosts)
+    for finding in host_survey.findings(surveys):
+        hosts.setdefault((finding.severity, finding.what, finding.remedy), []).append(finding.host or "")
+    problems = [StatusFinding(severity, ", ".join(host_names), what, remedy) for (severity, what, remedy), host_names in hosts.items()]
+    for problem in connection_rules.problems(connections):
+        target = ", ".join(problem.hosts)
         # The sentence names the source hosts too, so the table would not add the target by itself.
-        problems.append(StatusFinding(fault.severity, target, "%s: %s" % (target, fault.what.rstrip(".")), fault.change))
-    return sorted([*problems, *open_ports], key=lambda one: one.severity != ERROR)
+        problems.append(StatusFinding(problem.severity, target, "%s: %s" % (target, problem.what.rstrip(".")), problem.change))
+    return sorted([*problems, *open_ports], key=lambda finding: finding.severity != ERROR)
 
 
-def lines(surveys: Mapping[str, HostSurvey], tried: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[str]:
+def lines(surveys: Mapping[str, HostSurvey], connections: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[str]:
     head = ("host", "clock", "memory", "available", "swap", "directory", "which is", "free", "one write")
     rows = [head, *(row for item in surveys.items() for row in _host(*item))]
-    problems = findings(surveys, tried, open_ports)
-    all_of_them, failed = sum(one["tried"] for one in tried.values()), sum(len(one["unreached"]) for one in tried.values())
-    text = [*table.columns(rows), "", *table.columns([*_matrix(tried)]), "", "%d of %d connections work" % (all_of_them - failed, all_of_them)]
-    return text + [table.finding_line(vars(one)) for one in problems]
+    problems = findings(surveys, connections, open_ports)
+    total, failed = sum(result["tried"] for result in connections.values()), sum(len(result["unreached"]) for result in connections.values())
+    text = [*table.columns(rows), "", *table.columns([*_matrix(connections)]), "", "%d of %d connections work" % (total - failed, total)]
+    return text + [table.finding_line(vars(finding)) for finding in problems]
 
 
-def _host(host: str, seen: HostSurvey) -> Iterator[Sequence[str]]:
+def _host(host: str, survey: HostSurvey) -> Iterator[Sequence[str]]:
     """Yield one row for each disk of the host."""
-    cells = ("%+.1f s" % seen.ahead, *(table.size(size) for size in (seen.memory_bytes, seen.available_bytes, seen.swap_bytes)))
-    for number, (path, disk) in enumerate(seen.disks.items()):
+    cells = ("%+.1f s" % survey.ahead, *(table.size(size) for size in (survey.memory_bytes, survey.available_bytes, survey.swap_bytes)))
+    for number, (path, disk) in enumerate(survey.disks.items()):
         write = "-" if disk.write_ms is None else "%.1f ms" % disk.write_ms
         yield (*((host, *cells) if number == 0 else ("",) * 5), path, disk.place, table.size(disk.free_bytes), write)
 
 
-def _matrix(tried: Tried) -> Iterator[Sequence[str]]:
+def _matrix(connections: Tried) -> Iterator[Sequence[str]]:
     """Yield the connections as a matrix, from the rows to the columns: the number of failures, or a dot if all connections work."""
-    yield ("from \\ to", *tried)
-    for host, results in tried.items():
-        failed = [one["host"] for one in results["unreached"]]
-        yield (host, *(str(failed.count(other) or ("" if other == host else ".")) for other in tried))
+    yield ("from \\ to", *connections)
+    for host, results in connections.items():
+        failed = [connection["host"] for connection in results["unreached"]]
+        yield (host, *(str(failed.count(other) or ("" if other == host else ".")) for other in connections))

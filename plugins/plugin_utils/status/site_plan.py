@@ -33,7 +33,7 @@ def changes(results: Foreseen) -> list[SiteChange]:
             if result.get("failed"):
                 planned.append(SiteChange(host, daemon, str(result.get("msg", "")), known=False))
             elif result.get("changed") or result.get("stale"):
-                planned.append(SiteChange(host, daemon, _what(result)))
+                planned.append(SiteChange(host, daemon, _describe_change(result)))
     return planned
 
 
@@ -43,10 +43,10 @@ def is_pending(result: Mapping[str, Any]) -> bool:
 
 def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int], others: Mapping[str, list[str]]) -> list[str]:
     """Return the plan as text. members, nodes: hosts to restart, in this order. lost: forgotten shards. others: the hosts of OTHER_STEPS."""
-    hosts = {step: named for step, named in others.items() if named}
-    for one in changes(results):
-        hosts.setdefault("%s %s" % (one.what, one.daemon), []).append(one.host)
-    text = ["%s on %s" % (what, ", ".join(named)) for what, named in hosts.items()]
+    hosts = {step: step_hosts for step, step_hosts in others.items() if step_hosts}
+    for change in changes(results):
+        hosts.setdefault("%s %s" % (change.what, change.daemon), []).append(change.host)
+    text = ["%s on %s" % (step, ", ".join(step_hosts)) for step, step_hosts in hosts.items()]
     if lost:
         text.append("put back the forgotten shards %s" % ", ".join(map(str, lost)))
     for kind, order, cost in (
@@ -58,7 +58,7 @@ def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost:
     return ["horaedb.cluster.site would", *("  " + line for line in text)] if text else ["horaedb.cluster.site would change nothing"]
 
 
-def _what(result: Mapping[str, Any]) -> str:
+def _describe_change(result: Mapping[str, Any]) -> str:
     if not result.get("before"):
         return "install and start"
     if result.get("stale"):

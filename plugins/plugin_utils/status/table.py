@@ -34,8 +34,8 @@ def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
     if document["simulator"]:
         text.append("THESE ARE SIMULATORS, not HoraeDB. Their speed and data mean nothing for the real daemons")
     text += ["", *fitting([MEMBERS, *map(member_row, document["members"])]), "", *fitting([NODES, *node_rows(document)]), ""]
-    text += [finding_line(one) for one in document["findings"]]
-    text += ["cured:  " + one for one in document["cures"]]
+    text += [finding_line(finding) for finding in document["findings"]]
+    text += ["cured:  " + outage for outage in document["cures"]]
     if document["procedures"]:
         text.append("HoraeMeta is moving shards: procedure %s" % ", ".join(map(str, document["procedures"])))
     if document["operation"]:
@@ -95,16 +95,16 @@ def fitting(rows: Sequence[Sequence[str]]) -> list[str]:
     lines = columns(rows)
     for title in SPARE:
         if max(map(len, lines)) > WIDTH and title in rows[0]:
-            place = rows[0].index(title)
-            rows = [[*row[:place], *row[place + 1 :]] for row in rows]
+            index = rows[0].index(title)
+            rows = [[*row[:index], *row[index + 1 :]] for row in rows]
             lines = columns(rows)
     return lines
 
 
 def finding_line(finding: Mapping[str, Any]) -> str:
     # Some findings already contain the host.
-    where = "%s: " % finding["host"] if finding["host"] and finding["host"] not in finding["what"] else ""
-    return ("%s  %s%s. %s" % ("PROBLEM" if finding["severity"] == ERROR else "warning", where, finding["what"], finding["remedy"])).rstrip()
+    prefix = "%s: " % finding["host"] if finding["host"] and finding["host"] not in finding["what"] else ""
+    return ("%s  %s%s. %s" % ("PROBLEM" if finding["severity"] == ERROR else "warning", prefix, finding["what"], finding["remedy"])).rstrip()
 
 
 def _address(entry: Mapping[str, Any]) -> str:
