@@ -43,7 +43,7 @@ def readme(role: str) -> str:
     lines = ["# horaedb.cluster." + role, "", main["short_description"] + ".", "", *_paragraphs(main["description"])]
     if main["options"]:
         changes = {name: row.change.value for name, row in variables.variables(role).items()} if role in variables.TABLE else {}
-        if role in variables.BESIDE:
+        if role in variables.OTHER_SERVICES:
             lines += [ROLLS, ""]
         if changes:
             lines += [CHANGE, "| option | type | default | change | |", "|---|---|---|---|---|"]

@@ -20,9 +20,9 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import (
     FETCHING,
     fetching_of,
+    hosts_by_binary,
     on_controller,
     os_errors_as_refused,
-    wanted,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import named
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, source_of
@@ -45,12 +45,12 @@ class ActionModule(ActionBase):
             }
         )
         try:
-            result.update(self._made(args, Variables(self._task, task_vars or {}, self._loader)))
+            result.update(self._build(args, Variables(self._task, task_vars or {}, self._loader)))
         except (AnsibleError, Refused) as error:
             result.update(failed=True, msg=str(error))
         return result
 
-    def _made(self, args: dict[str, Any], reader: Variables) -> dict[str, Any]:
+    def _build(self, args: dict[str, Any], reader: Variables) -> dict[str, Any]:
         dest = pathlib.Path(os.path.abspath(args["dest"]))
         if not dest.parent.is_dir() or dest.is_dir():
             raise Refused("dest: %s can't be a file: choose a name in a folder that exists." % dest)
@@ -84,7 +84,7 @@ class ActionModule(ActionBase):
                 "%s: a bundle carries programs, and %s would need the image itself. Save it with skopeo copy docker://... oci-archive:..., copy it to "
                 "the site, and set it in %s_binary; or use -e %s=binary." % (method, ", ".join(container_hosts), role, method)
             )
-        hosts_by_source = wanted(reader, role, hosts)
+        hosts_by_source = hosts_by_binary(reader, role, hosts)
         if not hosts_by_source:
             raise Refused("%s_binary is set for no host: give the inventory of the site with -i, or the variable with -e." % role)
         if len(hosts_by_source) > 1:

@@ -11,12 +11,12 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import normal
 from ansible.utils.display import Display
-from ansible_collections.horaedb.cluster.plugins.action.show import FOR_PEOPLE
+from ansible_collections.horaedb.cluster.plugins.action.show import TEXT_CALLBACKS
 
 
 class ActionModule(normal.ActionModule):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
-        if self._task.args.get("operation") and result.get("proved") and constants.DEFAULT_STDOUT_CALLBACK in FOR_PEOPLE:
+        if self._task.args.get("operation") and result.get("proved") and constants.DEFAULT_STDOUT_CALLBACK in TEXT_CALLBACKS:
             Display().display("Success: the cluster is healthy, and a test row was read through every data node.", color=constants.COLOR_OK)
         return result

@@ -27,7 +27,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.compression import compress_once, is_compressing
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, Fetching, source_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import daemon_options, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run
@@ -74,7 +74,7 @@ class ActionModule(ActionBase):
             if image:
                 args["image"] = self._image_option(args["image"], image, self._fetching(task_vars).registry)
                 args["packages"] = [*(args.get("packages") or ()), *packages_of(args["image"]["engine"])]
-        inspection, unchanged_result = self._look(args)
+        inspection, unchanged_result = self._inspect(args)
         if unchanged_result is not None:
             return unchanged_result
         # A new host always needs the program, so send it now. If space is short, let the module report that first.
@@ -100,7 +100,7 @@ class ActionModule(ActionBase):
             result["steps"] = ["install package %s" % name for name in installed] + list(result.get("steps") or ())
         return result
 
-    def _look(self, args: Dict[str, Any]) -> Tuple[str, Optional[Dict[str, Any]]]:
+    def _inspect(self, args: Dict[str, Any]) -> Tuple[str, Optional[Dict[str, Any]]]:
         """Return the output of the shell inspection, and the result if nothing has to change. Otherwise the result is None, also for invalid options."""
         validation = ArgumentSpecValidator(service_options.argument_spec()).validate(plain(args))
         options = validation.validated_parameters
@@ -126,7 +126,7 @@ class ActionModule(ActionBase):
     def _find(self, path: str) -> str:
         return on_controller(path, self._find_needle)
 
-    def _fetching(self, task_vars: Dict[str, Any]) -> Fetching:
+    def _fetching(self, task_vars: Dict[str, Any]) -> DownloadSettings:
         inputs = with_current_names(task_vars)
         values = {name: plain(self._templar.template(inputs[name])) if name in inputs else value for name, value in FETCHING.items()}
         return fetching_of(values)

@@ -16,7 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.horaedb.cluster.plugins.action.operation import continue_operation
-from ansible_collections.horaedb.cluster.plugins.action.show import FOR_PEOPLE
+from ansible_collections.horaedb.cluster.plugins.action.show import TEXT_CALLBACKS
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
@@ -51,7 +51,7 @@ class ActionModule(ActionBase):
         )
         module, lock_module = (partial(self._execute_module, "horaedb.cluster." + name, task_vars=variables) for name in ("procedure", "operation"))
         result.update(continue_operation(module, lock_module, options))
-        if result.get("messages") and constants.DEFAULT_STDOUT_CALLBACK in FOR_PEOPLE:
+        if result.get("messages") and constants.DEFAULT_STDOUT_CALLBACK in TEXT_CALLBACKS:
             Display().display("\n".join(result["messages"]))
         # The roles register this result in place of their daemon's, from which the journal takes the versions.
         daemons = result.pop("daemons", options["context"]["daemons"])

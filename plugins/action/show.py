@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 # These callbacks print results as JSON on one line, unless ansible.cfg changes that. Other callbacks may write a document for programs.
-FOR_PEOPLE = ("default", "ansible.builtin.default")
+TEXT_CALLBACKS = ("default", "ansible.builtin.default")
 
 
 class ActionModule(ActionBase):
@@ -26,7 +26,7 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec({"text": {"type": "str", "required": True}})
         text = args["text"].rstrip("\n")
-        if constants.DEFAULT_STDOUT_CALLBACK in FOR_PEOPLE:
+        if constants.DEFAULT_STDOUT_CALLBACK in TEXT_CALLBACKS:
             Display().display(text)
         else:
             result["_ansible_verbose_always"] = True

@@ -19,7 +19,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding, errors, merged, report, warnings
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import Built, build
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import ClusterModel, build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import warn_former, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import HOSTS, Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import model_rules, settings_rules
@@ -76,8 +76,9 @@ class ActionModule(ActionBase):
             states = by_host(args["states"])
             model = build(member_variables, node_variables)
             model = replace(model, topology=with_former_places(model.topology, {host: state.runs for host, state in states.items()}))
+            check_all = args["deploy"] or args["variables"]
             # If the lock was acquired before, these checks have already run.
-            problems = [] if args["acquired_lock"] else self._misread(reader, member_variables, node_variables, model, args["deploy"] or args["variables"])
+            problems = [] if args["acquired_lock"] else self._input_findings(reader, member_variables, node_variables, model, check_all)
             # A repair installs nothing, so a pending or failed upgrade must not prevent it.
             if args["deploy"] and not args["acquired_lock"] and not args["repair"]:
                 problems += self._uninstallable(reader, members, nodes, states)
@@ -100,7 +101,7 @@ class ActionModule(ActionBase):
             return self._answer(dict(UNREAD, **result), model, findings)
         if args["operation"] and not args["acquired_lock"]:
             args["acquired_lock"] = self._acquire_lock(model, variables)
-        info = args["acquired_lock"] or self._look(model, variables)
+        info = args["acquired_lock"] or self._read_cluster(model, variables)
         if info.get("failed") or info.get("unreachable"):
             return dict(result, **info)
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import cluster_check, storage_rules
@@ -109,7 +110,7 @@ class ActionModule(ActionBase):
         storage_to_take = str(self._templar.template(with_current_names(variables).get(storage_rules.TAKE)) or "")
         forks = context.CLIARGS.get("forks") or constants.DEFAULT_FORKS
         run = cluster_check.Run(reader.play_hosts, "ansible_limit" in variables, forks, storage_to_take)
-        verdict = cluster_check.judge(model.topology, observation, states, args, run)
+        verdict = cluster_check.check_cluster(model.topology, observation, states, args, run)
         access_findings, result["access"] = self._check_access(reader, model, states, observation, args, run.limited)
         findings = findings + verdict.findings + access_findings
         if errors(findings):
@@ -118,7 +119,7 @@ class ActionModule(ActionBase):
         return self._answer(result, model, findings, verdict.unseen, info.get("warnings", ()))
 
     def _check_access(
-        self, reader: Variables, model: Built, states: Mapping[str, HostState], observation: Observation, args: Mapping[str, Any], is_limited: bool
+        self, reader: Variables, model: ClusterModel, states: Mapping[str, HostState], observation: Observation, args: Mapping[str, Any], is_limited: bool
     ) -> tuple[list[Finding], dict[str, Any]]:
         """Return the findings about access that need the hosts or the cluster, and the result `access`."""
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_needs, access_rules
@@ -129,7 +130,7 @@ class ActionModule(ActionBase):
             findings += access_rules.limited_run(model.topology, {name: host.may_be_blocked for name, host in hosts.items()}, observation.lives)
         return findings, access_needs.needs(model.topology, hosts)
 
-    def _misread(self, reader: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], model: Built, check_all: bool) -> list[Finding]:
+    def _input_findings(self, reader: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], model: ClusterModel, check_all: bool) -> list[Finding]:
         """Find variables and files that would be ignored or misread. Without `check_all`, check only the inputs of status.yml."""
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import argument_specs
 
@@ -158,13 +159,13 @@ class ActionModule(ActionBase):
 
         return artifact_rules.problems(reader, members, nodes, self._find_needle, states)
 
-    def _look(self, model: Built, variables: dict[str, Any]) -> dict[str, Any]:
+    def _read_cluster(self, model: ClusterModel, variables: dict[str, Any]) -> dict[str, Any]:
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import reading
 
         options = {"topology": model.topology.to_dict(), "settle": SETTLE}
         return reading.read_cluster(self, options, variables)
 
-    def _acquire_lock(self, model: Built, variables: dict[str, Any]) -> dict[str, Any]:
+    def _acquire_lock(self, model: ClusterModel, variables: dict[str, Any]) -> dict[str, Any]:
         """Run the action `operation`, for playbooks that use the former option `operation`."""
         warn_former("The option operation of horaedb.cluster.topology_check", "horaedb.cluster.operation with state=begun, and the option acquired_lock")
         task = self._task.copy()
@@ -191,7 +192,7 @@ class ActionModule(ActionBase):
         self._execute_module(module_name="horaedb.cluster.operation", module_args=options, task_vars=variables)
 
     def _answer(
-        self, result: dict[str, Any], model: Built, findings: list[Finding], unseen: Sequence[Finding] = (), messages: Sequence[str] = ()
+        self, result: dict[str, Any], model: ClusterModel, findings: list[Finding], unseen: Sequence[Finding] = (), messages: Sequence[str] = ()
     ) -> dict[str, Any]:
         findings = model.explained(merged(findings))
         result.update(

@@ -65,7 +65,7 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client, Unreachable, at_once, split
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client, Unreachable, run_parallel, split
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
 
 Hosts = dict[str, dict[str, Any]]
@@ -142,7 +142,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         # Members that don't answer delay every command by 1 s at most.
         client = Client(min(1.0, client.left()))
         requests = {member.name: partial(_version, member.client_urls[0], client) for member in members if member.name and member.client_urls}
-        for name, version in at_once(requests, client.left()).items():
+        for name, version in run_parallel(requests, client.left()).items():
             hosts[name]["variables"].update({"horaemeta_etcd_version": version} if version else {})
         return hosts
 

@@ -147,9 +147,9 @@ def main() -> None:
     params = module.params
     state, archive = params["state"], params["archive"]
     stopped = state not in ("released", "verified") and not params["held"] and not module.check_mode
-    daemon_lock = locked(os.path.join(params["root"], ".lock"), work_lock.PATIENCE, create=False) if stopped else contextlib.nullcontext()
+    daemon_lock = locked(os.path.join(params["root"], ".lock"), work_lock.TIMEOUT, create=False) if stopped else contextlib.nullcontext()
     try:
-        with work_lock.alone(create=not module.check_mode), daemon_lock:
+        with work_lock.locked(create=not module.check_mode), daemon_lock:
             if state in ("held", "saved"):
                 if module.check_mode or state == "held":
                     data_copy.refuse(params["paths"], os.path.dirname(archive), params["same_disk"])

@@ -122,12 +122,12 @@ def main() -> None:
         left = data_move.unused(moves, params["paths"])
         if module.check_mode:
             module.exit_json(changed=bool(moves), left=left)
-        with work_lock.alone():
+        with work_lock.locked():
             if params["ahead"]:
                 module.exit_json(changed=data_move.copy_ahead(moves), left=left)
-            with locked(os.path.join(params["root"], ".lock"), work_lock.PATIENCE, create=False):
+            with locked(os.path.join(params["root"], ".lock"), work_lock.TIMEOUT, create=False):
                 moved = data_move.move(moves)
-                owner_changed = data_move.give(params["paths"], params["user"])
+                owner_changed = data_move.change_owner(params["paths"], params["user"])
     except Failure as error:
         module.fail_json(**result_of(error))
     except OSError as error:

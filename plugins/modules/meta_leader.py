@@ -147,7 +147,7 @@ class SystemdUnit:
         return str(out)
 
 
-def cured(module: AnsibleModule, hung: HungMember) -> dict:
+def end_hung_member(module: AnsibleModule, hung: HungMember) -> dict:
     host = hung.host
     if module.check_mode:
         hangs = host in hung.look().hung
@@ -173,9 +173,9 @@ def main() -> None:
     try:
         topology = api_options.topology_of(params)
         if params["state"] == "cured":
-            module.exit_json(**cured(module, HungMember(topology, params["host"], SystemdUnit(module), params["request_timeout"])))
-        request = transfer.Wish(topology, params["state"], params["host"], params["request_timeout"])
-        move = request.predict() if module.check_mode else request.fulfil(params["timeout"] or transfer.TIMEOUT)
+            module.exit_json(**end_hung_member(module, HungMember(topology, params["host"], SystemdUnit(module), params["request_timeout"])))
+        request = transfer.TransferRequest(topology, params["state"], params["host"], params["request_timeout"])
+        move = request.predict() if module.check_mode else request.execute(params["timeout"] or transfer.TIMEOUT)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except TransferRefused as error:

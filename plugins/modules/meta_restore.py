@@ -171,7 +171,7 @@ def main() -> None:
             if params["state"] == "restored":
                 result["replaced"] = member_data.switch(member.data_dir, params["user"], params["time"])
             else:
-                result["replaced"] = member_data.put_aside(member.data_dir, params["time"])
+                result["replaced"] = member_data.move_old_data(member.data_dir, params["time"])
     except (member_data.UnfitSource, CallFailed) as error:
         module.fail_json(**result_of(error))
     except OSError as error:

@@ -129,10 +129,10 @@ def main() -> None:
         revision, keys = etcd.status().revision, etcd.count()
         size = etcd_snapshot.save(etcd.url, folder, name)
         snapshot = snapshots.TakenSnapshot(journal.text_of(journal.now()), member.host, size)
-        removed = [os.path.join(folder, old) for old in etcd_snapshot.spare(os.listdir(folder), keep)]
+        removed = [os.path.join(folder, old) for old in etcd_snapshot.surplus_snapshots(os.listdir(folder), keep)]
         for path in removed:
             os.unlink(path)
-    except (CallFailed, etcd_snapshot.Spoiled) as error:
+    except (CallFailed, etcd_snapshot.CorruptSnapshot) as error:
         module.fail_json(**result_of(error, "the snapshot failed: %s"))
     except OSError as error:
         module.fail_json(msg="the snapshot couldn't be written to %s (horaemeta_snapshot_dir): %s" % (folder, error.strerror))

@@ -114,7 +114,7 @@ def main() -> None:
         if topology.node(params["host"]) is None:
             raise ValueError("host %s has no data node; they are on %s" % (params["host"], ", ".join(n.host for n in topology.nodes)))
         if module.check_mode:
-            previous = downtime.noted(topology, params["host"], params["request_timeout"])
+            previous = downtime.read_downtime(topology, params["host"], params["request_timeout"])
         else:
             previous = record_downtime(topology, params["host"], new_record, params["request_timeout"])
     except ValueError as error:

@@ -243,11 +243,11 @@ def run(module: AnsibleModule, repair: Repair) -> dict:
         restored = result["lost"] if state == "restored" else {}
         return dict(result, changed=has_work, restored=restored, diff=_diff(view_of(observation), after, has_work))
     # A module continues after its controller was killed, and two repairs at the same time would interfere.
-    with work_lock.alone():
-        return carried_out(repair, observation, result, state)
+    with work_lock.locked():
+        return apply_repair(repair, observation, result, state)
 
 
-def carried_out(repair: Repair, observation: Observation, result: dict, state: str) -> dict:
+def apply_repair(repair: Repair, observation: Observation, result: dict, state: str) -> dict:
     if state == "static":
         changed = repair.end_cut_off()
         message = "; ".join(repair.notes) or "there is no interrupted repair"
@@ -255,7 +255,7 @@ def carried_out(repair: Repair, observation: Observation, result: dict, state: s
     restored = repair.restore()
     changed = bool(restored.shards or restored.notes)
     names = {str(shard): host for shard, host in restored.shards.items()}
-    summary = ["%s restored after %.0f s" % (repair_plan.are(list(restored.shards)), restored.elapsed)] if restored.shards else []
+    summary = ["%s restored after %.0f s" % (repair_plan.shards_are(list(restored.shards)), restored.elapsed)] if restored.shards else []
     message = "; ".join([*summary, *restored.notes]) or "no shard is forgotten"
     return dict(result, changed=changed, restored=names, msg=message, **_diff_result(repair, observation, changed))
 
@@ -266,7 +266,7 @@ def renamed(module: AnsibleModule, topology: Topology) -> dict:
         raise ValueError("host %s has no data node; they are on %s" % (module.params["host"], ", ".join(n.host for n in topology.nodes)))
     shards = rename.rename(topology, node, module.params["request_timeout"], module.check_mode)
     changed = node.name != node.own_name
-    text = "%s is now %s: %s" % (node.name, node.own_name, repair_plan.are(shards) + " to be restored" if shards else "it has no shards")
+    text = "%s is now %s: %s" % (node.name, node.own_name, repair_plan.shards_are(shards) + " to be restored" if shards else "it has no shards")
     return {"changed": changed, "msg": text if changed else "the name is already %s" % node.name, "lost": dict.fromkeys(map(str, shards), node.host)}
 
 
@@ -304,7 +304,7 @@ def main() -> None:
         result = renamed(module, topology) if params["state"] == "renamed" else run(module, repair)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
-    except (CallFailed, NotRestored, work_lock.StillAtWork) as error:
+    except (CallFailed, NotRestored, work_lock.DataBusy) as error:
         module.fail_json(**result_of(error))
     module.exit_json(**result)
 

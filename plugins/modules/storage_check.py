@@ -162,7 +162,7 @@ def remote(table: dict, *local: str) -> bool:
     return bool(table.get("type")) and table["type"] not in local
 
 
-def look(module: AnsibleModule) -> dict:
+def check_storage(module: AnsibleModule) -> dict:
     store, wal, timeout = module.params["object_store"] or {}, module.params["wal"] or {}, module.params["timeout"]
     storage = {"store": "", "wal": "", "holds": None, "owner": None, "topics": None, "kafka": None}
     findings = []
@@ -197,7 +197,7 @@ def main() -> None:
         module.fail_json(msg="option timeout has to be more than 0 seconds", **QUIET)
     if params["claim"] is not None:
         claim(module)
-    storage = look(module)
+    storage = check_storage(module)
     this_host = (platform.node(),)
     findings = [Finding(**dict(finding, hosts=this_host)) for finding in storage["findings"]]
     if params["refuse"]:

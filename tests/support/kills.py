@@ -151,7 +151,7 @@ def killed_at(run: Run) -> str:
     return run.output.splitlines()[-1].rstrip("*").rstrip()
 
 
-def chosen(output: str, default: int, environment: Mapping[str, str] = os.environ, seed: int = SEED) -> list[int]:
+def select_tasks(output: str, default: int, environment: Mapping[str, str] = os.environ, seed: int = SEED) -> list[int]:
     """Select the numbers of the tasks at which to kill, from the output of a complete run. The selection is the same each time."""
     count = environment.get(VARIABLE) or str(default)
     if count == "all":
@@ -171,7 +171,7 @@ def daemons(
     return [(host, name) for host in cluster.members for name in on_members] + [(host, name) for host in cluster.nodes for name in on_nodes]
 
 
-def half_done(on: Callable[[str], Any], places: Sequence[tuple[str, str]]) -> list[str]:
+def leftovers(on: Callable[[str], Any], places: Sequence[tuple[str, str]]) -> list[str]:
     """Return what an interrupted run has left behind on the hosts for each daemon, and modules that are still running."""
     problems = []
     for host, name in places:

@@ -18,7 +18,7 @@ Processes = Mapping[tuple[str, str], Process]
 # This limit is only meant to end a playbook that hangs. On a slow machine, at low priority, a roll of six hosts can take seven minutes.
 TIMEOUT = 900
 # Playbooks that don't apply changes of the inventory.
-LOOKING = ("status", "preflight", "plan", "report")
+READ_ONLY = ("status", "preflight", "plan", "report")
 
 
 class Operator:
@@ -53,7 +53,7 @@ class Operator:
         # pytest prints this if the test fails, whatever the reason.
         print("%s.yml %s: rc %d after %.1f s\n%s" % (name, arguments, run.rc, run.seconds, run.output))
         if run.rc == 0 and "--check" not in arguments:
-            self._kept.update(changes if name not in LOOKING else {})
+            self._kept.update(changes if name not in READ_ONLY else {})
             command = _command(name, arguments, extra)
             self._outputs[command] = min(self._outputs.get(command, run.output), run.output, key=_task_count)
         return run

@@ -107,7 +107,7 @@ def test_the_options_of_a_command_are_valid(command):
     assert options.subset is None or options.subset + ":" in next(block.text for block in WORKED if block.file == "inventory/hosts.yml")
     for text in [text for text in options.extra_vars if not text.startswith("@")]:
         for name, value in (yaml.safe_load(text) if text.startswith("{") else dict([text.split("=", 1)])).items():
-            assert argument_specs.judged("", name, INPUTS[name], {"db1": value}) == []
+            assert argument_specs.option_findings("", name, INPUTS[name], {"db1": value}) == []
 
 
 def test_all_commands_are_valid_shell():
@@ -117,4 +117,4 @@ def test_all_commands_are_valid_shell():
 @pytest.mark.parametrize("page", [page for page in manual.PAGES if page.name not in ("rules.md", "inputs.md", "CONTRIBUTING.md")], ids=lambda page: page.name)
 def test_every_variable_in_a_page_exists(page):
     names = set(re.findall(r"\b(?:horaedb|horaemeta|meta_proxy|shard_keeper)_\w*[a-z]\b", page.read_text(encoding="utf-8")))
-    assert {name for name in names - inventory_rules.known() if not OTHER_NAMES.match(name)} == set()
+    assert {name for name in names - inventory_rules.known_variables() if not OTHER_NAMES.match(name)} == set()

@@ -13,7 +13,7 @@ import pytest
 from tests.support import kills, programs
 from tests.support.cluster import Cluster, until
 from tests.support.keys import Keys
-from tests.support.kills import half_done
+from tests.support.kills import leftovers
 from tests.support.load import Load
 from tests.support.machines import KEEPER, Machines
 from tests.support.operator import Operator
@@ -37,7 +37,7 @@ class Killer:
     def kill(self, name: str, *arguments: str, after_each: Callable[[], object] = lambda: None, **more: Any) -> None:
         """Kill runs at tasks of a successful run. Each run starts with the state that the previous one left."""
         output = self._operator.shortest_output(name, *arguments, extra=more.get("extra")) or self._operator.run(name, *arguments, "--check", **more).output
-        tasks = kills.chosen(output, KILLS)
+        tasks = kills.select_tasks(output, KILLS)
         completed: list[bool] = []
 
         def start(kill_at: Callable[[str], bool], kill_after: float) -> Run:
@@ -58,7 +58,7 @@ class Killer:
 
     def assert_whole(self) -> None:
         self._cluster.assert_whole(30)
-        assert half_done(self._on, self._places) == []
+        assert leftovers(self._on, self._places) == []
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ import pytest
 
 from tests.support import kills, playbook
 from tests.support.cluster import Cluster, until
-from tests.support.kills import daemons, half_done
+from tests.support.kills import daemons, leftovers
 from tests.support.rows import Rows
 from tests.support.services import events, process, slow_start
 from tests.support.traffic import Reader
@@ -71,7 +71,7 @@ def assert_complete(inventory: Path, cluster: Cluster, on: Callable[[str], Any],
     final = playbook.run("site.yml", inventory, variables=variables)
     assert final.rc == 0, final.output
     cluster.assert_whole()
-    assert half_done(on, daemons(cluster)) == []
+    assert leftovers(on, daemons(cluster)) == []
     second_run = playbook.run("site.yml", inventory, variables=variables)
     assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
 

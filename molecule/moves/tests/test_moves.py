@@ -20,7 +20,14 @@ DISK = "/srv/disk"
 NUMBER = 950
 # The function before which the run is killed on each host: before the copy is marked as complete, after the other members know the new address,
 # while the daemon is stopped, while its shards are unmapped, and after it has started without them.
-KILLED = {"meta1": "_same", "meta2": "take_member_out", "meta3": "copy_the_rest", "db1": "_same", "db2": "return_data_node", "db3": "restore_shards"}
+KILLED = {
+    "meta1": "_is_identical",
+    "meta2": "take_member_out",
+    "meta3": "copy_the_rest",
+    "db1": "_is_identical",
+    "db2": "return_data_node",
+    "db3": "restore_shards",
+}
 
 
 @pytest.fixture

@@ -14,7 +14,14 @@ import time
 from dataclasses import dataclass
 from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple, TypeVar
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import AnyPlace, CallFailed, Client, Daemon, Unreachable, understood
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
+    AnyPlace,
+    CallFailed,
+    Client,
+    Daemon,
+    Unreachable,
+    parse_answer,
+)
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
 
 Read = TypeVar("Read")
@@ -149,11 +156,11 @@ class Etcd:
     def range(self, prefix: str, by_creation: bool = False) -> Dict[str, Stored]:
         """Return all keys that begin with `prefix`, sorted by name or by the time of their creation."""
         order = {"sort_target": "CREATE", "sort_order": "ASCEND"} if by_creation else {}
-        return self._request("/v3/kv/range", {"key": _base64(prefix), "range_end": _base64(_prefix_end(prefix)), **order}, _all)
+        return self._request("/v3/kv/range", {"key": _base64(prefix), "range_end": _base64(_prefix_end(prefix)), **order}, _stored_by_key)
 
     def between(self, first: str, last: str) -> Dict[str, Stored]:
         """Return all keys from `first` to `last`, both included, in their order."""
-        return self._request("/v3/kv/range", {"key": _base64(first), "range_end": _base64(last + "\0")}, _all)
+        return self._request("/v3/kv/range", {"key": _base64(first), "range_end": _base64(last + "\0")}, _stored_by_key)
 
     def put(self, key: str, value: str, lease: int = 0) -> None:
         self._request("/v3/kv/put", {"key": _base64(key), "value": _base64(value), "lease": str(lease)}, lambda answer: answer["header"])
@@ -208,7 +215,7 @@ class Etcd:
 
     def _request(self, path: str, body: Any, parse: Callable[[Any], Read]) -> Read:
         answer = self._daemon.call("POST", path, body)
-        return understood(answer.url, answer.json(), parse)
+        return parse_answer(answer.url, answer.json(), parse)
 
 
 class Patience:
@@ -293,7 +300,7 @@ def _first(answer: Any) -> Optional[Stored]:
     return next((_stored(entry) for entry in answer.get("kvs", [])), None)
 
 
-def _all(answer: Any) -> Dict[str, Stored]:
+def _stored_by_key(answer: Any) -> Dict[str, Stored]:
     return {base64.b64decode(entry["key"]).decode(): _stored(entry) for entry in answer.get("kvs", [])}
 
 

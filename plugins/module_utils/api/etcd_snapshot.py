@@ -26,20 +26,20 @@ PATIENCE = 30.0
 NAME = re.compile(r"\d{8}T\d{6}Z\.snapshot\Z")
 
 
-class Spoiled(Failure):
+class CorruptSnapshot(Failure):
     """The stream isn't a complete snapshot."""
 
     kind = "snapshot.spoiled"
 
 
 def save(base: str, folder: str, name: str) -> int:
-    """Save a snapshot as `folder`/`name` and return its size in bytes. Raises CallFailed, Spoiled and OSError, and then leaves no file."""
+    """Save a snapshot as `folder`/`name` and return its size in bytes. Raises CallFailed, CorruptSnapshot and OSError, and then leaves no file."""
     os.makedirs(folder, mode=0o700, exist_ok=True)
     with replacing(os.path.join(folder, name)) as stream:
         return _write(base, stream.write)
 
 
-def spare(names: List[str], keep: int) -> List[str]:
+def surplus_snapshots(names: List[str], keep: int) -> List[str]:
     """Return the oldest snapshots beyond `keep`. Files with other names aren't ours."""
     snapshots = sorted(name for name in names if NAME.match(name))
     return snapshots[: max(0, len(snapshots) - keep)]
@@ -54,7 +54,7 @@ def _write(base: str, write: Callable[[bytes], int]) -> int:
         digest.update(tail[:-DIGEST])
         tail = tail[-DIGEST:]
     if size <= DIGEST or tail != digest.digest():
-        raise Spoiled("%s sent %d bytes that aren't a whole snapshot: their checksum is wrong. Nothing was saved" % (base, size))
+        raise CorruptSnapshot("%s sent %d bytes that aren't a whole snapshot: their checksum is wrong. Nothing was saved" % (base, size))
     return size
 
 

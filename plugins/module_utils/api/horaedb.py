@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 from typing import Dict, Optional, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, AnyPlace, Client, Daemon, understood
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, AnyPlace, Client, Daemon, parse_answer
 
 # Name and password of a user.
 Login = Tuple[str, str]
@@ -34,7 +34,7 @@ class HoraeDB:
     def shards(self) -> Dict[int, str]:
         """Return shard -> status, as reported by the data node."""
         answer = self._daemon.call("GET", "/debug/shards")
-        return understood(answer.url, answer.json(), lambda entries: {int(entry["id"]): str(entry["status"]) for entry in entries})
+        return parse_answer(answer.url, answer.json(), lambda entries: {int(entry["id"]): str(entry["status"]) for entry in entries})
 
     def sql(self, statement: str, login: Optional[Login] = None) -> Answer:
         """Execute a statement and return the answer, whatever its status. Raises only Unreachable. No other request here needs a login."""

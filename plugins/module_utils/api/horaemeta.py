@@ -13,7 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, Callable, Dict, Mapping, Sequence, Tuple, TypeVar
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import AnyPlace, BadAnswer, Client, Daemon, error_text, understood
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import AnyPlace, BadAnswer, Client, Daemon, error_text, parse_answer
 
 Read = TypeVar("Read")
 
@@ -163,7 +163,7 @@ class HoraeMeta:
 
     def _read(self, method: str, path: str, body: Any, parse: Callable[[Any], Read]) -> Read:
         data = self._request(method, path, body)
-        return understood(self._daemon.url + path, data, parse)
+        return parse_answer(self._daemon.url + path, data, parse)
 
 
 def _entry(entry: Any) -> ClusterEntry:

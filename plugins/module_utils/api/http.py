@@ -269,7 +269,7 @@ class Daemon:
         raise failures[0] if failures[0].not_sent else failures[-1]
 
 
-def understood(url: str, document: Any, parse: Callable[[Any], Result]) -> Result:
+def parse_answer(url: str, document: Any, parse: Callable[[Any], Result]) -> Result:
     """Return `parse(document)`. Raises BadAnswer if the document has an unexpected structure."""
     try:
         return parse(document)
@@ -277,7 +277,7 @@ def understood(url: str, document: Any, parse: Callable[[Any], Result]) -> Resul
         raise BadAnswer(url, "returned an unknown format: %s" % _shorten(json.dumps(document)), 200) from None
 
 
-def at_once(jobs: Mapping[Key, Callable[[], Result]], timeout: float) -> Dict[Key, Result]:
+def run_parallel(jobs: Mapping[Key, Callable[[], Result]], timeout: float) -> Dict[Key, Result]:
     """Run all jobs in parallel. Return the results that are ready in time, and raise the first exception of a job.
 
     The threads are daemon threads, because a thread that hangs in a name lookup can't be stopped and must not keep the process alive.

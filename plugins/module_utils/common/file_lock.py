@@ -41,7 +41,7 @@ def locked(path: str, flags: int = os.O_RDWR | os.O_CREAT, timeout: Optional[flo
         if descriptor is None:
             continue
         try:
-            if _taken(descriptor, path, wait=deadline is None):
+            if _acquire(descriptor, path, wait=deadline is None):
                 yield descriptor
                 return
             if deadline is not None and time.monotonic() >= deadline:
@@ -64,7 +64,7 @@ def _open(path: str, flags: int, mode: int, folder: int) -> Optional[int]:
         raise
 
 
-def _taken(descriptor: int, path: str, wait: bool) -> bool:
+def _acquire(descriptor: int, path: str, wait: bool) -> bool:
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX if wait else fcntl.LOCK_EX | fcntl.LOCK_NB)
         # The former holder may have deleted the file and its folder in the meantime.

@@ -17,10 +17,10 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import SYNC_SLACK
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import (
     READY,
-    ClusterSeen,
-    MemberSeen,
+    ClusterStatus,
+    LeaderProbe,
+    MemberStatus,
     Observation,
-    Routed,
     shards_by_host,
 )
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
@@ -122,7 +122,7 @@ def member_problem(topology: Topology, observation: Observation, host: str) -> O
     return None
 
 
-def not_following(member: Member, state: MemberSeen, leader: str) -> str:
+def not_following(member: Member, state: MemberStatus, leader: str) -> str:
     reported = state.leader or "no leader"
     return (
         "member %s reports %s, but %s leads. If the address of %s has changed, run ansible-playbook horaedb.cluster.move; if this lasts longer than an "
@@ -130,7 +130,7 @@ def not_following(member: Member, state: MemberSeen, leader: str) -> str:
     )
 
 
-def hangs(state: MemberSeen) -> str:
+def hangs(state: MemberStatus) -> str:
     """Return the end of a sentence that begins with the member, including the remedy."""
     return (
         "%s. Its shard keeper restarts it within seconds. Otherwise run ansible-playbook horaedb.cluster.repair, or on %s as root: systemctl kill "
@@ -138,7 +138,7 @@ def hangs(state: MemberSeen) -> str:
     )
 
 
-def sign_of_hang(state: MemberSeen) -> str:
+def sign_of_hang(state: MemberStatus) -> str:
     """Describe the symptom of the hang."""
     symptom = "leads etcd and never became HoraeMeta's leader" if state.stalled else "reports itself as the leader, but its cluster API doesn't answer"
     return "hangs: it %s" % symptom
@@ -157,7 +157,7 @@ def unanswered(observation: Observation) -> Optional[str]:
     leader_state = observation.member(observation.leader) if observation.leader else None
     if leader_state is None or leader_state.answers or leader_state.hung:
         return None
-    if leader_state.routed is Routed.EMPTY:
+    if leader_state.routed is LeaderProbe.EMPTY:
         return (
             "%s is the leader, but has no cluster yet. It is loading them, or it was restarted and waits about 10 s until its former leadership "
             "expires" % leader_state.host
@@ -230,7 +230,7 @@ def expected_problems(topology: Topology, observation: Observation, host: str, s
     if observation.cluster is None or observation.cluster.view is None:
         findings.append(Problem(CLUSTER, "HoraeMeta's view can't be read, so it isn't known which shards data node %s has" % node_label(node)))
     elif mapped != expected:
-        values = (node_label(node), _listed(mapped), _listed(expected))
+        values = (node_label(node), _shard_list(mapped), _shard_list(expected))
         findings.append(Problem(SHARD, "HoraeMeta maps to data node %s shards %s instead of %s" % values))
     return findings
 
@@ -261,7 +261,7 @@ class _Shards:
 
     topology: Topology
     seen: Observation
-    cluster: ClusterSeen
+    cluster: ClusterStatus
     entry: ClusterEntry
     view: View
     without: Optional[str]
@@ -284,12 +284,12 @@ class _Shards:
         elif not names:
             yield self._unmapped(shard)
         elif len(names) > 1:
-            yield SHARD, "mapped %d times: to %s" % (len(names), ", ".join(self._named(name) for name in names))
+            yield SHARD, "mapped %d times: to %s" % (len(names), ", ".join(self._node_label(name) for name in names))
         else:
             yield from self._misplaced(shard, names[0])
             node = self.topology.node_named(names[0])
             if node is None:
-                yield SHARD, "mapped to %s" % self._named(names[0])
+                yield SHARD, "mapped to %s" % self._node_label(names[0])
             elif node.host != self.without and shard not in self.lost:
                 yield from self._unserved(shard, node)
                 # HoraeMeta's diagnosis of a stopped node only repeats that it doesn't answer.
@@ -303,7 +303,7 @@ class _Shards:
         if self.topology.static and recorded is not None:
             return FORGOTTEN, "forgotten: mapped to no data node%s; by the record the data is on %s. %s" % (
                 serving,
-                self._named(recorded),
+                self._node_label(recorded),
                 "Waiting doesn't bring it back: repair the cluster",
             )
         if holders and not self.topology.static:
@@ -315,13 +315,13 @@ class _Shards:
     def _misplaced(self, shard: int, name: str) -> Iterator[Tuple[str, str]]:
         for holder in self._holders(shard):
             if holder.name != name:
-                yield SHARD, "mapped to data node %s, but also held by %s" % (self._named(name), node_label(holder))
+                yield SHARD, "mapped to data node %s, but also held by %s" % (self._node_label(name), node_label(holder))
         recorded = self.cluster.record.shards.get(shard) if self.cluster.record else None
         if self.topology.static and recorded not in (None, name):
             yield (
                 FORGOTTEN,
                 "mapped to data node %s, but by the record the data is on %s. Repair the cluster, or if the move was intended, delete the key %s "
-                "in etcd" % (self._named(name), self._named(str(recorded)), assignment.key(self.topology.cluster)),
+                "in etcd" % (self._node_label(name), self._node_label(str(recorded)), assignment.key(self.topology.cluster)),
             )
 
     def _unserved(self, shard: int, node: Node) -> Iterator[Tuple[str, str]]:
@@ -346,14 +346,14 @@ class _Shards:
         states = ((node, self.seen.node(node.host)) for node in self.topology.nodes)
         return [node for node, state in states if state is not None and shard in (state.shards or {})]
 
-    def _named(self, name: str) -> str:
+    def _node_label(self, name: str) -> str:
         return node_named(self.topology, name)
 
 
 def _shards_subject(shards: Collection[int]) -> str:
     """Return the beginning of a sentence about shards."""
-    return "shard %s is" % _listed(shards) if len(shards) == 1 else "shards %s are" % _listed(shards)
+    return "shard %s is" % _shard_list(shards) if len(shards) == 1 else "shards %s are" % _shard_list(shards)
 
 
-def _listed(shards: Collection[int]) -> str:
+def _shard_list(shards: Collection[int]) -> str:
     return ", ".join(str(shard) for shard in sorted(shards)) or "none"

@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime i
 READY, OPENING = "Ready", "Opening"
 
 
-class Routed(enum.Enum):
+class LeaderProbe(enum.Enum):
     """The result of a request that only a leader answers. It is only sent to a member that names itself the leader, because others forward it."""
 
     UNASKED = "unasked"
@@ -47,7 +47,7 @@ class State(enum.Enum):
 
 
 @dataclass(frozen=True)
-class MemberSeen:
+class MemberStatus:
     """The state of a HoraeMeta member. `leader` and `etcd_leader` are inventory hosts, or the reported value if no host matches.
 
     stalled: it has led etcd for longer than an election takes, but isn't HoraeMeta's leader (stalls.py).
@@ -64,7 +64,7 @@ class MemberSeen:
     version: Optional[str] = None
     simulator: bool = False
     errors: Tuple[str, ...] = ()
-    routed: Routed = Routed.UNASKED
+    routed: LeaderProbe = LeaderProbe.UNASKED
     stalled: bool = False
     database_bytes: Optional[int] = None
 
@@ -76,7 +76,7 @@ class MemberSeen:
     @property
     def answers(self) -> bool:
         """True if the member actually leads: it has just answered a request that only a leader answers."""
-        return self.routed in (Routed.ANSWERED, Routed.SLOW)
+        return self.routed in (LeaderProbe.ANSWERED, LeaderProbe.SLOW)
 
     @property
     def hung(self) -> bool:
@@ -91,13 +91,13 @@ class MemberSeen:
             return State.NO_QUORUM
         if self.learner:
             return State.LEARNER
-        if self.routed is Routed.SILENT or self.stalled:
+        if self.routed is LeaderProbe.SILENT or self.stalled:
             return State.HUNG
-        return State.SLOW if self.routed is Routed.SLOW else State.WELL
+        return State.SLOW if self.routed is LeaderProbe.SLOW else State.WELL
 
 
 @dataclass(frozen=True)
-class NodeSeen:
+class NodeStatus:
     """The state of a data node. `shards`: shard -> status in the node's own report; None if it couldn't be read."""
 
     host: str
@@ -111,7 +111,7 @@ class NodeSeen:
 
 
 @dataclass(frozen=True)
-class ClusterSeen:
+class ClusterStatus:
     """The leader's data about the cluster. `names` contains all clusters.
 
     view: the shard map, shard -> its data nodes with repetitions; None if it couldn't be read.
@@ -140,16 +140,16 @@ class Observation:
     etcd_members: the quorum's list, including members that are down or not in the inventory.
     """
 
-    members: Tuple[MemberSeen, ...]
-    nodes: Tuple[NodeSeen, ...]
+    members: Tuple[MemberStatus, ...]
+    nodes: Tuple[NodeStatus, ...]
     leader: Optional[str] = None
     etcd_members: Optional[Tuple[EtcdMember, ...]] = None
-    cluster: Optional[ClusterSeen] = None
+    cluster: Optional[ClusterStatus] = None
 
-    def member(self, host: str) -> Optional[MemberSeen]:
+    def member(self, host: str) -> Optional[MemberStatus]:
         return next((m for m in self.members if m.host == host), None)
 
-    def node(self, host: str) -> Optional[NodeSeen]:
+    def node(self, host: str) -> Optional[NodeStatus]:
         return next((n for n in self.nodes if n.host == host), None)
 
     @property
@@ -184,26 +184,26 @@ class Observation:
 
     def to_dict(self) -> Dict[str, Any]:
         """Return JSON types only; the inverse of from_dict."""
-        plain: Dict[str, Any] = _plain(dataclasses.asdict(self))
+        plain: Dict[str, Any] = _json_value(dataclasses.asdict(self))
         return plain
 
     @classmethod
     def from_dict(cls, data: Mapping[str, Any]) -> Observation:
         """Create an observation. Unknown fields are ignored, because a newer release may have written them."""
         members = tuple(_member(m) for m in data["members"])
-        nodes = tuple(NodeSeen(**_by_shard(_known(NodeSeen, n), "shards")) for n in data["nodes"])
+        nodes = tuple(NodeStatus(**_by_shard(_known_fields(NodeStatus, n), "shards")) for n in data["nodes"])
         etcd_members = data.get("etcd_members")
         cluster = data.get("cluster")
         return cls(
             members=members,
             nodes=nodes,
             leader=data.get("leader"),
-            etcd_members=None if etcd_members is None else tuple(EtcdMember(**_known(EtcdMember, m)) for m in etcd_members),
+            etcd_members=None if etcd_members is None else tuple(EtcdMember(**_known_fields(EtcdMember, m)) for m in etcd_members),
             cluster=None if cluster is None else _cluster(cluster),
         )
 
 
-def agreed_leader(members: Tuple[MemberSeen, ...]) -> Optional[str]:
+def agreed_leader(members: Tuple[MemberStatus, ...]) -> Optional[str]:
     """Return the member that leads etcd and names itself HoraeMeta's leader.
 
     The other members' view of HoraeMeta's leader only counts if this member doesn't answer: a member with an outdated configuration
@@ -222,27 +222,27 @@ def shards_by_host(topology: Topology, observation: Observation) -> Dict[str, Tu
     return {node.host: tuple(sorted(s for s, names in shard_map.items() if node.name in names)) for node in topology.nodes}
 
 
-def _member(data: Mapping[str, Any]) -> MemberSeen:
-    fields = _known(MemberSeen, data)
+def _member(data: Mapping[str, Any]) -> MemberStatus:
+    fields = _known_fields(MemberStatus, data)
     if "routed" in fields:
-        fields["routed"] = Routed(fields["routed"])
-    return MemberSeen(**fields)
+        fields["routed"] = LeaderProbe(fields["routed"])
+    return MemberStatus(**fields)
 
 
-def _cluster(data: Mapping[str, Any]) -> ClusterSeen:
-    fields = _by_shard(_known(ClusterSeen, data), "view", "unready")
+def _cluster(data: Mapping[str, Any]) -> ClusterStatus:
+    fields = _by_shard(_known_fields(ClusterStatus, data), "view", "unready")
     if fields.get("view") is not None:
         fields["view"] = {shard: tuple(names) for shard, names in fields["view"].items()}
     if fields.get("entry") is not None:
-        fields["entry"] = ClusterEntry(**_known(ClusterEntry, fields["entry"]))
+        fields["entry"] = ClusterEntry(**_known_fields(ClusterEntry, fields["entry"]))
     if fields.get("record") is not None:
-        fields["record"] = Assignment(**_by_shard(_known(Assignment, fields["record"]), "shards"))
-    fields["downtimes"] = {host: Downtime(**_known(Downtime, entry)) for host, entry in (fields.get("downtimes") or {}).items()}
-    fields["cures"] = tuple(Cured(**_known(Cured, entry)) for entry in fields.get("cures") or ())
-    return ClusterSeen(**fields)
+        fields["record"] = Assignment(**_by_shard(_known_fields(Assignment, fields["record"]), "shards"))
+    fields["downtimes"] = {host: Downtime(**_known_fields(Downtime, entry)) for host, entry in (fields.get("downtimes") or {}).items()}
+    fields["cures"] = tuple(Cured(**_known_fields(Cured, entry)) for entry in fields.get("cures") or ())
+    return ClusterStatus(**fields)
 
 
-def _known(record_class: Any, data: Mapping[str, Any]) -> Dict[str, Any]:
+def _known_fields(record_class: Any, data: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the known fields of `record_class`, with lists converted to tuples."""
     names = {field.name for field in dataclasses.fields(record_class)}
     return {name: tuple(value) if isinstance(value, list) else value for name, value in data.items() if name in names}
@@ -256,11 +256,11 @@ def _by_shard(fields: Dict[str, Any], *names: str) -> Dict[str, Any]:
     return fields
 
 
-def _plain(value: Any) -> Any:
+def _json_value(value: Any) -> Any:
     if isinstance(value, enum.Enum):
         return value.value
     if isinstance(value, dict):
-        return {str(key): _plain(item) for key, item in value.items()}
+        return {str(key): _json_value(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(item) for item in value]
+        return [_json_value(item) for item in value]
     return value

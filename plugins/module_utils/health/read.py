@@ -18,7 +18,7 @@ from typing import Callable, Collection, Dict, Mapping, Optional, Sequence, Tupl
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, EtcdMember, Status, Stored
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry, HoraeMeta
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client, at_once
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client, run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.simulator import identity
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import (
@@ -30,11 +30,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.member impo
     read_member,
 )
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import (
-    ClusterSeen,
-    MemberSeen,
-    NodeSeen,
+    ClusterStatus,
+    LeaderProbe,
+    MemberStatus,
+    NodeStatus,
     Observation,
-    Routed,
     agreed_leader,
 )
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import Stalls
@@ -56,11 +56,11 @@ SUSPECT_TIMEOUT = 0.4
 class MemberReading:
     """The result of one member's thread. Leaders are still HoraeMeta's URL and etcd's ID here."""
 
-    seen: MemberSeen
+    seen: MemberStatus
     leader_url: Optional[str] = None
     status: Optional[Status] = None
     etcd_members: Optional[Tuple[EtcdMember, ...]] = None
-    cluster: Optional[ClusterSeen] = None
+    cluster: Optional[ClusterStatus] = None
 
 
 def observe(
@@ -81,20 +81,20 @@ def observe(
     client = Client(timeout)
     selected_members = [member for member in topology.members if members is None or member.host in members]
     selected_nodes = [node for node in topology.nodes if nodes is None or node.host in nodes]
-    jobs: Dict[Union[Member, Node], Callable[[], Union[MemberReading, NodeSeen]]] = {}
+    jobs: Dict[Union[Member, Node], Callable[[], Union[MemberReading, NodeStatus]]] = {}
     for member in selected_members:
         jobs[member] = partial(_read_member, topology.cluster, member, client, timeout, cluster, identify, member.host in suspects)
     for node in selected_nodes:
         jobs[node] = partial(_read_node, node, client, identify)
     # Each job has its own time limit. This limit is for jobs that can't keep theirs, for example during a name lookup.
-    results = at_once(jobs, timeout + ((ROUTED_ASKED + 1) * ROUTED_TIMEOUT + timeout if selected_members else 0))
+    results = run_parallel(jobs, timeout + ((ROUTED_ASKED + 1) * ROUTED_TIMEOUT + timeout if selected_members else 0))
     readings = {key.host: result for key, result in results.items() if isinstance(result, MemberReading)}
-    node_states = {key.host: result for key, result in results.items() if isinstance(result, NodeSeen)}
+    node_states = {key.host: result for key, result in results.items() if isinstance(result, NodeStatus)}
     timeout_errors = ("no answer within %g s" % timeout,)
     return assemble(
         topology,
-        {m.host: readings.get(m.host, MemberReading(MemberSeen(m.host, errors=timeout_errors))) for m in selected_members},
-        tuple(node_states.get(node.host, NodeSeen(node.host, errors=timeout_errors)) for node in selected_nodes),
+        {m.host: readings.get(m.host, MemberReading(MemberStatus(m.host, errors=timeout_errors))) for m in selected_members},
+        tuple(node_states.get(node.host, NodeStatus(node.host, errors=timeout_errors)) for node in selected_nodes),
     )
 
 
@@ -111,7 +111,7 @@ def settled(topology: Topology, timeout: float, patience: float) -> Observation:
     return observations[-1]
 
 
-def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: Tuple[NodeSeen, ...]) -> Observation:
+def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: Tuple[NodeStatus, ...]) -> Observation:
     """Combine the threads' results: replace IDs and URLs with names, and use the cluster data of the agreed leader."""
     etcd_members = next((_with_inventory_names(topology, r.etcd_members) for r in readings.values() if r.etcd_members is not None), None)
     hosts = {m.name: m.host for m in topology.members}
@@ -124,7 +124,7 @@ def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: T
         replace(
             reading.seen,
             leader=urls.get(reading.leader_url.rstrip("/"), reading.leader_url) if reading.leader_url else None,
-            etcd_leader=_named(reading.status, ids),
+            etcd_leader=_leader_host(reading.status, ids),
         )
         for reading in readings.values()
     )
@@ -147,13 +147,13 @@ def _with_inventory_names(topology: Topology, etcd_members: Optional[Tuple[EtcdM
     )
 
 
-def _with_record(topology: Topology, cluster: Optional[ClusterSeen]) -> Optional[ClusterSeen]:
+def _with_record(topology: Topology, cluster: Optional[ClusterStatus]) -> Optional[ClusterStatus]:
     if cluster is None or cluster.record is None:
         return cluster
     return replace(cluster, record=cluster.record.known_to([node.name for node in topology.nodes]))
 
 
-def _named(status: Optional[Status], ids: Mapping[int, str]) -> Optional[str]:
+def _leader_host(status: Optional[Status], ids: Mapping[int, str]) -> Optional[str]:
     if status is None or not status.leader_id:
         return None
     return ids.get(status.leader_id, "etcd member %x" % status.leader_id)
@@ -171,9 +171,9 @@ def _read_member(
     simulator, version = identity(client, meta.url) if identify and answers.reachable else (False, None)
     routed = ask_routed(member, leader_url, *((SUSPECT_TIMEOUT, 1) if suspect else (ROUTED_TIMEOUT, ROUTED_ASKED)))
     # A slow request has used up the common time limit.
-    cluster_client = client if routed in (Routed.UNASKED, Routed.ANSWERED, Routed.EMPTY) else Client(timeout)
+    cluster_client = client if routed in (LeaderProbe.UNASKED, LeaderProbe.ANSWERED, LeaderProbe.EMPTY) else Client(timeout)
     return MemberReading(
-        seen=MemberSeen(
+        seen=MemberStatus(
             host=member.host,
             reachable=answers.reachable,
             etcd_healthy=healthy,
@@ -189,39 +189,39 @@ def _read_member(
         leader_url=leader_url or None,
         status=status,
         etcd_members=etcd_members,
-        cluster=_read_cluster(cluster, member, cluster_client, identify, routed is Routed.SILENT) if leads_etcd and read_cluster else None,
+        cluster=_read_cluster(cluster, member, cluster_client, identify, routed is LeaderProbe.SILENT) if leads_etcd and read_cluster else None,
     )
 
 
-def ask_routed(member: Member, leader_url: str, timeout: float = ROUTED_TIMEOUT, times: int = ROUTED_ASKED) -> Routed:
+def ask_routed(member: Member, leader_url: str, timeout: float = ROUTED_TIMEOUT, times: int = ROUTED_ASKED) -> LeaderProbe:
     """Send a request that only a leader answers, if the member names itself the leader. Followers would forward the request."""
     if leader_url.rstrip("/") not in member.leader_urls:
-        return Routed.UNASKED
+        return LeaderProbe.UNASKED
     detector = HangDetector(times)
     while detector.symptom(time.monotonic()) is None:
         try:
             clusters = probe_leader(member.api, timeout)
         except CallFailed:
-            return Routed.FAILED
+            return LeaderProbe.FAILED
         if clusters is not None:
-            return Routed.EMPTY if not clusters else Routed.SLOW if detector.timeouts else Routed.ANSWERED
+            return LeaderProbe.EMPTY if not clusters else LeaderProbe.SLOW if detector.timeouts else LeaderProbe.ANSWERED
         detector.observe(time.monotonic(), timed_out=True)
     try:
         # An immediate answer that still names itself shows that the member was neither stopped nor replaced in the meantime.
         current_leader_url = HoraeMeta(member.api, Client(ROUTED_TIMEOUT)).leader_url()
     except CallFailed:
-        return Routed.FAILED
-    return Routed.SILENT if current_leader_url.rstrip("/") in member.leader_urls else Routed.FAILED
+        return LeaderProbe.FAILED
+    return LeaderProbe.SILENT if current_leader_url.rstrip("/") in member.leader_urls else LeaderProbe.FAILED
 
 
-def _read_node(node: Node, client: Client, identify: bool) -> NodeSeen:
+def _read_node(node: Node, client: Client, identify: bool) -> NodeStatus:
     requests, api = Requests(), HoraeDB(node.http, client)
     healthy = requests.read(api.healthy)
     shards = requests.read(api.shards) if requests.answered else None
     reachable = requests.answered
     grpc = reachable and requests.succeeds(lambda: client.connect(*node.grpc))
     simulator, version = identity(client, api.url) if identify and reachable else (False, None)
-    return NodeSeen(
+    return NodeStatus(
         host=node.host,
         reachable=reachable,
         ok=healthy is True,
@@ -233,7 +233,7 @@ def _read_node(node: Node, client: Client, identify: bool) -> NodeSeen:
     )
 
 
-def _read_cluster(name: str, member: Member, client: Client, all_records: bool, hung: bool) -> ClusterSeen:
+def _read_cluster(name: str, member: Member, client: Client, all_records: bool, hung: bool) -> ClusterStatus:
     """Read the leader's data about the cluster; from a hung leader only the data in its etcd."""
     requests, etcd, api = Requests(), Etcd(member.etcd, client), HoraeMeta(member.api, client)
     if hung:
@@ -243,7 +243,7 @@ def _read_cluster(name: str, member: Member, client: Client, all_records: bool, 
     shard_map = requests.read(lambda: api.shard_nodes(name)) if entry else None
     diagnosis = requests.read(lambda: api.diagnose(name)) if entry else None
     key = assignment.key(name)
-    records = requests.read(lambda: _kept(etcd, name, all_records)) or {}
+    records = requests.read(lambda: _read_records(etcd, name, all_records)) or {}
     stored = records.get(key)
     record = None
     record_errors: Tuple[str, ...] = ()
@@ -259,7 +259,7 @@ def _read_cluster(name: str, member: Member, client: Client, all_records: bool, 
             downtimes = downtime.from_json(stored_downtimes.value)
         except ValueError as error:
             requests.errors.append("the note under %s in etcd can't be read: %s" % (downtime.key(name), error))
-    return ClusterSeen(
+    return ClusterStatus(
         names=None if clusters is None else tuple(e.name for e in clusters),
         entry=entry,
         view=shard_map,
@@ -274,7 +274,7 @@ def _read_cluster(name: str, member: Member, client: Client, all_records: bool, 
     )
 
 
-def _kept(etcd: Etcd, name: str, all_records: bool) -> Mapping[str, Stored]:
+def _read_records(etcd: Etcd, name: str, all_records: bool) -> Mapping[str, Stored]:
     """Read the record. With `all_records`, the same request also reads the cures and downtimes, whose keys follow the record's."""
     if all_records:
         return etcd.between(assignment.key(name), downtime.key(name))

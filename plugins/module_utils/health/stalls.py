@@ -12,7 +12,7 @@ from typing import Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import HangDetector
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberSeen, Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberStatus, Observation
 
 
 class Stalls:
@@ -42,7 +42,7 @@ class Stalls:
         return replace(observation, members=tuple(replace(m, stalled=True) if m.host == leader.host else m for m in observation.members))
 
 
-def etcd_leader(observation: Observation) -> Optional[MemberSeen]:
+def etcd_leader(observation: Observation) -> Optional[MemberStatus]:
     """Return the member that every voting member's etcd reports as its leader."""
     etcd_leaders = {member.etcd_leader for member in observation.members if member.voting}
     return observation.member(etcd_leaders.pop() or "") if len(etcd_leaders) == 1 else None

@@ -11,8 +11,8 @@ from typing import Any, Dict
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import (
     READY,
-    MemberSeen,
-    NodeSeen,
+    MemberStatus,
+    NodeStatus,
     Observation,
     shards_by_host,
 )
@@ -43,10 +43,10 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
                 "name": m.name,
                 "address": m.api.url,
                 "healthy": checks.member_problem(topology, observation, m.host) is None,
-                "state": members.get(m.host, MemberSeen(m.host)).state.value,
+                "state": members.get(m.host, MemberStatus(m.host)).state.value,
                 "leads": m.host == observation.leader,
-                "version": members.get(m.host, MemberSeen(m.host)).version,
-                "etcd_version": members.get(m.host, MemberSeen(m.host)).etcd_version,
+                "version": members.get(m.host, MemberStatus(m.host)).version,
+                "etcd_version": members.get(m.host, MemberStatus(m.host)).etcd_version,
             }
             for m in topology.members
         },
@@ -56,8 +56,8 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
                 "address": n.http.url,
                 "healthy": n in serving,
                 "shards": list(shards[n.host]),
-                "lacks": [shard for shard in shards[n.host] if (nodes.get(n.host, NodeSeen(n.host)).shards or {}).get(shard) != READY],
-                "version": nodes.get(n.host, NodeSeen(n.host)).version,
+                "lacks": [shard for shard in shards[n.host] if (nodes.get(n.host, NodeStatus(n.host)).shards or {}).get(shard) != READY],
+                "version": nodes.get(n.host, NodeStatus(n.host)).version,
                 "downtime": str(downtimes[n.host]) if n.host in downtimes else None,
             }
             for n in topology.nodes

@@ -18,7 +18,7 @@ from typing import Any, Callable, Dict, List, Optional, TypeVar
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB, Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, CallFailed, Client, Unreachable, at_once
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, CallFailed, Client, Unreachable, run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.checks import node_label
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
@@ -66,7 +66,7 @@ PASSING = (400, 429, 500, 502, 503, 504)
 Result = TypeVar("Result")
 
 
-class NotProved(Failure):
+class WriteReadFailed(Failure):
     """The test failed, and waiting doesn't help."""
 
     kind = "cluster.not_proved"
@@ -91,7 +91,7 @@ class _Refused(_NotYet):
         return "already exists" in self._answer
 
 
-class Proof:
+class WriteReadTest:
     """A test that continues at the step that failed and doesn't repeat acknowledged steps.
 
     `is_complete`: returns True if the cluster's shards have no problems. Only then can a missing table be half created.
@@ -112,7 +112,7 @@ class Proof:
         self.notes: List[str] = []  # information for operators if the test passed
 
     def poll(self, elapsed: float) -> Optional[str]:
-        """Continue the test. Return None if it has passed, otherwise what is missing. Raises NotProved if waiting doesn't help."""
+        """Continue the test. Return None if it has passed, otherwise what is missing. Raises WriteReadFailed if waiting doesn't help."""
         self._elapsed = elapsed
         try:
             while self._steps:
@@ -140,7 +140,7 @@ class Proof:
         node = self._nodes[0]
         answer = self._sql(node, INSERT % (self._tables[0], self._nonce))
         if answer != {"affected_rows": 1}:
-            raise NotProved("INSERT through data node %s should have written one row and answered %s" % (node_label(node), answer))
+            raise WriteReadFailed("INSERT through data node %s should have written one row and answered %s" % (node_label(node), answer))
 
     def _create(self) -> None:
         if self._missing_since is None:
@@ -164,11 +164,11 @@ class Proof:
                 self._sql(node, SELECT % self._tables[0])
             except _Refused as refusal:
                 return refusal.no_table()
-            except (NotProved, _NotYet):
+            except (WriteReadFailed, _NotYet):
                 return False
             return False
 
-        answers = at_once({node: partial(lacks_table, node) for node in self._nodes}, SQL_TIMEOUT)
+        answers = run_parallel({node: partial(lacks_table, node) for node in self._nodes}, SQL_TIMEOUT)
         return len(answers) == len(self._nodes) and all(answers.values())
 
     def _leave_half_made(self, refusal: _Refused) -> None:
@@ -205,7 +205,7 @@ class Proof:
     def _flush(self) -> None:
         for node, failed_tables in self._everywhere(_flush, FLUSH_TIMEOUT).items():
             if failed_tables:
-                raise NotProved(
+                raise WriteReadFailed(
                     "data node %s couldn't flush %s to its storage. Check its log for a full disk or an error of the object store. After one failure, "
                     "every flush fails until a restart, so correct the cause and run ansible-playbook horaedb.cluster.restart --limit %s"
                     % (node_label(node), ", ".join(failed_tables), node.host)
@@ -222,7 +222,7 @@ class Proof:
             )
             self._rounds += 1
             if not _is_other_row(answer) or self._rounds == ROUNDS:
-                raise NotProved(message)
+                raise WriteReadFailed(message)
             self._steps = self._all_steps()
             raise _NotYet(message)
 
@@ -230,7 +230,7 @@ class Proof:
         return _request_json(node, statement.split()[0], lambda: HoraeDB(node.http, Client(SQL_TIMEOUT)).sql(statement, self._login))
 
     def _everywhere(self, request: Callable[[Node], Result], timeout: float) -> Dict[Node, Result]:
-        answers = at_once({node: partial(request, node) for node in self._nodes}, timeout)
+        answers = run_parallel({node: partial(request, node) for node in self._nodes}, timeout)
         for node in self._nodes:
             if node not in answers:
                 raise _NotYet("data node %s has not answered within %g s" % (node_label(node), timeout))
@@ -246,7 +246,7 @@ def _is_other_row(answer: Any) -> bool:
 def _flush(node: Node) -> List[str]:
     answer = _request_json(node, "the flush", HoraeDB(node.http, Client(FLUSH_TIMEOUT)).flush)
     if not isinstance(answer, dict) or not isinstance(answer.get("failed"), list):
-        raise NotProved("the flush of data node %s answered %s, without saying what failed" % (node_label(node), answer))
+        raise WriteReadFailed("the flush of data node %s answered %s, without saying what failed" % (node_label(node), answer))
     return [str(table) for table in answer["failed"]]
 
 
@@ -261,7 +261,7 @@ def _request_json(node: Node, action: str, request: Callable[[], Answer]) -> Any
         message = "%s through data node %s failed: %s" % (action, node_label(node), error)
         # The second form comes from the data node to which the statement was forwarded.
         if answer.status == 401 or "status: Unauthenticated" in answer.text:
-            raise NotProved("%s. %s" % (message.rstrip("."), WRONG_LOGIN)) from error
+            raise WriteReadFailed("%s. %s" % (message.rstrip("."), WRONG_LOGIN)) from error
         if answer.status in PASSING:
             raise _Refused(message, answer.text) from error
-        raise NotProved(message) from error
+        raise WriteReadFailed(message) from error

@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
 
 # Seconds between two readings, which is also the precision of an arrival time.
-LOOK = 0.04
+POLL_INTERVAL = 0.04
 # With more data nodes there is no gap between heartbeats.
 NODES = 10
 # Seconds from the heartbeat before a gap to the request for a move. The new leader was elected 25 to 140 ms after the
@@ -40,7 +40,7 @@ OLDEST = 180.0
 
 
 @dataclass(frozen=True)
-class Heard:
+class HeartbeatSample:
     """Observed heartbeats: data node's key -> arrival of the last one, by this process's clock. `ahead`: how far the leader's clock is ahead of it."""
 
     arrivals: Mapping[str, float]
@@ -48,7 +48,7 @@ class Heard:
 
 
 @dataclass(frozen=True)
-class Began:
+class LeadershipStart:
     """The start of a leadership, by the leader's clock. etcd's term distinguishes two leaderships of the same member."""
 
     leader: str
@@ -59,7 +59,7 @@ class Began:
         return json.dumps({"leader": self.leader, "term": self.term, "since": self.since})
 
     @classmethod
-    def from_json(cls, text: str) -> Optional[Began]:
+    def from_json(cls, text: str) -> Optional[LeadershipStart]:
         try:
             data = json.loads(text)
             return cls(str(data["leader"]), int(data["term"]), float(data["since"]))
@@ -78,7 +78,7 @@ class Heartbeats:
         self._prefix = ""
         self.period = longest_period(topology)
 
-    def listen(self, max_seconds: float, enough: int = 0) -> Heard:
+    def listen(self, max_seconds: float, enough: int = 0) -> HeartbeatSample:
         """Observe heartbeats for at most `max_seconds`, or until `enough` data nodes have sent one. Raises CallFailed.
 
         Returns at once if HoraeMeta doesn't write heartbeats to etcd.
@@ -89,7 +89,7 @@ class Heartbeats:
         arrivals: Dict[str, float] = {}
         clock_offsets: List[float] = []
         while previous and read_at - start < max_seconds and not 0 < enough <= len(arrivals):
-            self._clock.sleep(LOOK)
+            self._clock.sleep(POLL_INTERVAL)
             now, records = self._clock.monotonic(), self._read()
             for key, stored in records.items():
                 if key not in previous or previous[key].revision != stored.revision:
@@ -98,7 +98,7 @@ class Heartbeats:
                     # A heartbeat is never seen too early, only too late, so the largest difference is the most accurate.
                     clock_offsets += [] if heartbeat_time is None else [heartbeat_time - arrivals[key]]
             previous, read_at = records, now
-        return Heard(arrivals, max(clock_offsets, default=None))
+        return HeartbeatSample(arrivals, max(clock_offsets, default=None))
 
     def _read(self) -> Mapping[str, Stored]:
         client = Client(self._timeout)
@@ -122,7 +122,7 @@ def wait_for_gap(topology: Topology, leader: Member, timeout: float = REQUEST_TI
         return None
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        sample = heartbeats.listen(heartbeats.period + 2 * LOOK)
+        sample = heartbeats.listen(heartbeats.period + 2 * POLL_INTERVAL)
     except CallFailed:
         return None
     if not sample.arrivals:
@@ -149,10 +149,10 @@ def remember(topology: Topology, leader: Member, began: float, timeout: float = 
     """Record when `leader` began to lead; `began` is by this process's clock. Without a record, a later restart needs another move."""
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        sample = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
+        sample = heartbeats.listen(heartbeats.period + 2 * POLL_INTERVAL, enough=1)
         if sample.ahead is not None:
             etcd = Etcd(leader.etcd, Client(timeout))
-            etcd.put(key(topology.cluster), Began(leader.host, etcd.status().term, began + sample.ahead).to_json())
+            etcd.put(key(topology.cluster), LeadershipStart(leader.host, etcd.status().term, began + sample.ahead).to_json())
     except CallFailed:
         return
 
@@ -163,10 +163,10 @@ def until_tick(topology: Topology, leader: Member, before: float, timeout: float
     try:
         etcd = Etcd(leader.etcd, Client(timeout))
         stored = etcd.get(key(topology.cluster))
-        leadership = Began.from_json(stored.value) if stored else None
+        leadership = LeadershipStart.from_json(stored.value) if stored else None
         if leadership is None or (leadership.leader, leadership.term) != (leader.host, etcd.status().term):
             return None
-        sample = heartbeats.listen(heartbeats.period + 2 * LOOK, enough=1)
+        sample = heartbeats.listen(heartbeats.period + 2 * POLL_INTERVAL, enough=1)
     except CallFailed:
         return None
     if sample.ahead is None:

@@ -19,7 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadat
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation, Routed
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import LeaderProbe, Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import Stalls, etcd_leader
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import handover
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
@@ -49,7 +49,7 @@ class Cure:
     def judge(self, observation: Observation) -> Observation:
         """Mark members that hang according to this and the previous observations. Call this once for each observation of a wait."""
         observation = self._stalls.note(observation)
-        self.suspects = tuple(member.host for member in observation.members if member.routed is Routed.SILENT)
+        self.suspects = tuple(member.host for member in observation.members if member.routed is LeaderProbe.SILENT)
         return observation
 
     def act(self, observation: Observation, is_preferred: Callable[[str], bool] = lambda _host: True) -> Optional[str]:
@@ -71,7 +71,7 @@ class Cure:
             return None
         self._moves += 1
         try:
-            hand_on(leader, target, self._timeout)
+            request_transfer(leader, target, self._timeout)
         except CallFailed as error:
             return "%s hangs, and couldn't hand its leadership to %s: %s" % (leader.host, target.host, error)
         return "%s hangs, and received a request to move its leadership to %s" % (leader.host, target.host)
@@ -84,7 +84,7 @@ class Cure:
         return "the leader key named %s, which doesn't lead, and was released" % holder if holder else None
 
 
-def keepers(topology: Topology, hung: Sequence[str]) -> float:
+def keeper_delay(topology: Topology, hung: Sequence[str]) -> float:
     """Return the seconds that the shard keepers need to kill the hung members; 0 if one of these members has no keeper."""
     return KEEPERS if all(member.keeper_port for member in topology.members if member.host in hung) else 0.0
 
@@ -100,7 +100,7 @@ def successor(
     return topology.member(next(filter(is_preferred, hosts), hosts[0])) if hosts else None
 
 
-def hand_on(leader: Member, target: Member, timeout: float) -> None:
+def request_transfer(leader: Member, target: Member, timeout: float) -> None:
     """Request a move of the leadership. Raises CallFailed. Look up the leader afterwards, whatever the answer was."""
     handover.request_move(leader.api, leader.etcd, target.name, lambda entry: entry.is_at(target), lambda: Client(timeout))
 
@@ -112,17 +112,17 @@ def release_leader_key(topology: Topology, leader: Member, timeout: float) -> Op
     """
     etcd = Etcd(leader.etcd, Client(timeout))
     stored = etcd.get(leader_key(topology))
-    if stored is None or not stored.lease or _names(stored.raw, leader):
+    if stored is None or not stored.lease or _is_key_of(stored.raw, leader):
         return None
     handover.revoke_leader_key(etcd, stored.lease)
-    return next((member.host for member in topology.members if _names(stored.raw, member)), "a member that the inventory doesn't have")
+    return next((member.host for member in topology.members if _is_key_of(stored.raw, member)), "a member that the inventory doesn't have")
 
 
 def leader_key(topology: Topology) -> str:
     return metadata.leader_key(topology.root_path)
 
 
-def _names(value: bytes, member: Member) -> bool:
+def _is_key_of(value: bytes, member: Member) -> bool:
     """Return True if the leader key names this member. It contains the member's URL as a protobuf text, which begins with its length."""
     urls = [url.encode() for url in (member.client_url, member.former_client_url) if url]
     return any(bytes([len(url)]) + url in value for url in urls)

@@ -70,7 +70,7 @@ class HungMember:
         self._last_kill: Optional[Tuple[str, float]] = None
 
     def look(self) -> Observation:
-        return self._cure.judge(transfer.look(self.topology, self.timeout, self._cure.suspects))
+        return self._cure.judge(transfer.observe_members(self.topology, self.timeout, self._cure.suspects))
 
     def end(self, timeout: float = TIMEOUT) -> float:
         """Wait until this member doesn't hang and the cluster has a leader that answers. Return the seconds. Raises TransferRefused.
@@ -102,7 +102,7 @@ class HungMember:
             # If other members hang too, one of them has to be killed first, as long as etcd keeps its quorum.
             refusal = transfer.stop_refusal(self.topology, observation, self.host)
             if refusal and leads and successor(self.topology, observation, self.host) is None:
-                return "%s hangs and leads, and no other member can take over: %s" % (self.host, transfer.nobody_else(self.topology, observation))
+                return "%s hangs and leads, and no other member can take over: %s" % (self.host, transfer.no_successor_reason(self.topology, observation))
             if refusal and elapsed - (self._hung_since or 0.0) < SPARED:
                 return refusal
             return self._kill(invocation, elapsed)

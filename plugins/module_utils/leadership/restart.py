@@ -83,7 +83,7 @@ class RestartProtection:
             clock.sleep((move.began - BEFORE_TICK - clock.monotonic()) % heartbeats.TICK)
 
     def _until_tick(self, clock: Clock) -> Optional[float]:
-        observation = transfer.look(self._topology)
+        observation = transfer.observe_members(self._topology)
         leader = self._topology.member(observation.leader or "")
         if leader is None or checks.not_leading(observation) is not None:
             return None
@@ -127,11 +127,11 @@ class LeaderWait:
         self._cure = Cure(topology)
 
     def poll(self, _elapsed: float) -> Optional[str]:
-        observation = self._cure.judge(transfer.look(self._topology, suspects=self._cure.suspects))
+        observation = self._cure.judge(transfer.observe_members(self._topology, suspects=self._cure.suspects))
         return self._cure.act(observation) or self._missing(observation)
 
     def _missing(self, observation: Observation) -> Optional[str]:
-        return _leader_problem(observation) or _cut_off(self._topology)
+        return _leader_problem(observation) or _unreachable_reason(self._topology)
 
 
 class MemberWait(LeaderWait):
@@ -161,7 +161,7 @@ class NodeWait:
     def poll(self, _elapsed: float) -> Optional[str]:
         observation = observe(self._topology, members=(), nodes=[self._host])
         problem = checks.node_problem(self._topology, observation, self._host)
-        return "; ".join(filter(None, [problem.text, _cut_off(self._topology)])) if problem else None
+        return "; ".join(filter(None, [problem.text, _unreachable_reason(self._topology)])) if problem else None
 
 
 class NodeShardsWait:
@@ -256,7 +256,7 @@ def _leader_problem(observation: Observation) -> Optional[str]:
     return checks.not_leading(observation) if observation.leader else checks.disagreement(observation)
 
 
-def _cut_off(topology: Topology) -> Optional[str]:
+def _unreachable_reason(topology: Topology) -> Optional[str]:
     """Return why a data node on this host can't reach HoraeMeta, which it needs to start. None if it can."""
     if topology.meta_endpoint != "proxy" or len(topology.members) == 1:
         return None

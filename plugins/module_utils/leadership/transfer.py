@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import etcd_leader
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import heartbeats, shard_locks
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure, hand_on, keepers
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure, keeper_delay, request_transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
 
 # Seconds. A move takes about 0.2 s, and an election 4 to 6 s, which shouldn't be disturbed by too many requests.
@@ -60,7 +60,7 @@ class Moved:
     elapsed: float = 0.0
 
 
-def look(topology: Topology, timeout: float = REQUEST_TIMEOUT, suspects: Sequence[str] = ()) -> Observation:
+def observe_members(topology: Topology, timeout: float = REQUEST_TIMEOUT, suspects: Sequence[str] = ()) -> Observation:
     """Read only the members, which is enough for the leadership."""
     return observe(topology, timeout, nodes=(), cluster=False, suspects=suspects)
 
@@ -141,7 +141,7 @@ class Move:
 
         With `stopping`, also return None without a leader if there is no quorum left that a stop could cost.
         """
-        observation = self._cure.judge(look(self._topology, self._timeout, self._cure.suspects))
+        observation = self._cure.judge(observe_members(self._topology, self._timeout, self._cure.suspects))
         self.leader, self.blocked = observation.leader, ()
         # A hung leader counts as the first leader too. Once it has handed over, no other move is needed.
         self.before = self.before or observation.leader
@@ -174,7 +174,7 @@ class Move:
             if settled:
                 return None
         if observation.leader is None:
-            return nobody_leads(self._topology, observation)
+            return no_leader_reason(self._topology, observation)
         if self._wanted(observation.leader, first_leader):
             missing = checks.not_leading(observation) or self._still_followed(observation)
             if missing is None:
@@ -205,18 +205,18 @@ class Move:
         target = successor(self._topology, observation, self._wanted, first_leader)
         if leader is None or target is None:
             self.blocked = observation.hung
-            return nobody_else(self._topology, observation)
+            return no_successor_reason(self._topology, observation)
         if self._planned:
             heartbeats.wait_for_gap(self._topology, leader, self._timeout, self._clock)
         try:
             self._asked = self._clock.monotonic()
-            hand_on(leader, target, self._timeout)
+            request_transfer(leader, target, self._timeout)
         except CallFailed as error:
             return "%s couldn't hand its leadership to %s: %s" % (leader.host, target.host, error)
         return "%s received a request to move its leadership to %s but still has it" % (leader.host, target.host)
 
 
-class Wish:
+class TransferRequest:
     """A request to the module meta_leader."""
 
     def __init__(self, topology: Topology, state: str, host: Optional[str], timeout: float = REQUEST_TIMEOUT) -> None:
@@ -236,24 +236,24 @@ class Wish:
 
     def predict(self) -> Moved:
         """Predict the result from one observation, without changes. Raises TransferRefused."""
-        if self._alone:
+        if self._has_one_member:
             return self._alone_moved()
-        observation = look(self._topology, self._timeout)
+        observation = observe_members(self._topology, self._timeout)
         if observation.silent:
             return Moved(None, None, "no member answers, so nothing is predicted")
         refusal = stop_refusal(self._topology, observation, self._stopping) if self._stopping else None
         if refusal or observation.leader is None:
-            raise TransferRefused(refusal or nobody_leads(self._topology, observation))
+            raise TransferRefused(refusal or no_leader_reason(self._topology, observation))
         if self._wanted(observation.leader, observation.leader):
             return Moved(observation.leader, observation.leader, "%s leads already" % observation.leader)
         target = successor(self._topology, observation, self._wanted, observation.leader)
         if target is None:
-            raise TransferRefused(nobody_else(self._topology, observation))
+            raise TransferRefused(no_successor_reason(self._topology, observation))
         return Moved(observation.leader, target.host, "%s would hand its leadership to %s" % (observation.leader, target.host))
 
-    def fulfil(self, timeout: float, clock: Clock = time) -> Moved:
+    def execute(self, timeout: float, clock: Clock = time) -> Moved:
         """Move the leadership and wait until it has moved. Raises TransferRefused. `timeout` doesn't include the wait for shard locks."""
-        if self._alone:
+        if self._has_one_member:
             if self._stopping:
                 shard_locks.wait_for_late_renewals(self._topology, self._timeout, clock)
             return self._alone_moved()
@@ -272,7 +272,7 @@ class Wish:
             nonlocal blocked_since
             missing = move.poll(elapsed)
             blocked_since = (elapsed if blocked_since is None else blocked_since) if move.blocked else None
-            if missing and blocked_since is not None and elapsed - blocked_since >= keepers(self._topology, move.blocked):
+            if missing and blocked_since is not None and elapsed - blocked_since >= keeper_delay(self._topology, move.blocked):
                 raise TransferRefused(missing, move.blocked)
             return missing
 
@@ -288,7 +288,7 @@ class Wish:
         return Moved(move.before, move.leader, "; ".join([*move.met, reason]), waited.elapsed)
 
     @property
-    def _alone(self) -> bool:
+    def _has_one_member(self) -> bool:
         return len(self._topology.members) == 1
 
     def _alone_moved(self) -> Moved:
@@ -300,12 +300,12 @@ class Wish:
         return Moved(host, host, "%s is the only member, so its leadership can't be moved" % host)
 
 
-def nobody_leads(topology: Topology, observation: Observation) -> str:
+def no_leader_reason(topology: Topology, observation: Observation) -> str:
     """Describe why no leader is known."""
     return "; ".join(str(problem) for problem in checks.member_problems(topology, observation)) or checks.disagreement(observation)
 
 
-def nobody_else(topology: Topology, observation: Observation) -> str:
+def no_successor_reason(topology: Topology, observation: Observation) -> str:
     """Describe which member leads and why no other member can take over."""
     findings = [str(problem) for problem in checks.member_problems(topology, observation)]
     return "%s leads, and no other member can take over: %s" % (observation.leader, "; ".join(findings) or "there is none that may")

@@ -73,7 +73,7 @@ def return_data_node(context: Context, data_changed: bool = False, renamed: bool
     else:
         context.horaedb.start()
     if not context.may_change():
-        context.changed |= downtime.noted(topology, context.host) is not None
+        context.changed |= downtime.read_downtime(topology, context.host) is not None
         return
     if data_changed:
         reconcile_tables(context, forget_tables)

@@ -34,4 +34,4 @@ def empty_data_directory(context: Context) -> None:
     member_data.refuse_mounts(context.member.data_dir)
     context.horaemeta.stop()
     if context.may_change():
-        member_data.put_aside(context.member.data_dir, context.operation.since if context.operation else journal.text_of(context.clock()))
+        member_data.move_old_data(context.member.data_dir, context.operation.since if context.operation else journal.text_of(context.clock()))

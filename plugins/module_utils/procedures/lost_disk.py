@@ -32,7 +32,7 @@ def check_restore(context: Context, archive: str) -> None:
     origin = re.match(r"%s-(.+)-\d{8}T\d+Z" % re.escape(context.topology.cluster), name)
     if origin and origin[1] != host:
         _refuse("other_node", "%s is a copy of %s, not of %s. Choose a copy of %s" % (name, origin[1], host, host))
-    with work_lock.alone(create=False):
+    with work_lock.locked(create=False):
         data_copy.refuse_mounts(context.data_dirs)
         data_copy.verify(archive, context.data_dirs)
 

@@ -50,7 +50,7 @@ def copy_while_running(context: Context, directories: Directories, duration: int
         context.renew_lock("copy the data of %s ahead" % context.host, duration)
     data_move.refuse(_pairs(directories))
     if context.may_change():
-        with work_lock.alone():
+        with work_lock.locked():
             context.changed |= data_move.copy_ahead(_pairs(directories))
 
 
@@ -61,9 +61,9 @@ def copy_the_rest(context: Context, root: str, paths: Sequence[str], directories
     if not context.may_change():
         context.changed |= bool(directories)
         return
-    with work_lock.alone(), locked(Layout("", root).lock, work_lock.PATIENCE, create=False):
+    with work_lock.locked(), locked(Layout("", root).lock, work_lock.TIMEOUT, create=False):
         context.changed |= data_move.move(_pairs(directories))
-        context.changed |= data_move.give(paths, user)
+        context.changed |= data_move.change_owner(paths, user)
     unused = data_move.unused(_pairs(directories), paths)
     if unused:
         context.messages.append(

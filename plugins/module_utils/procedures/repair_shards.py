@@ -30,7 +30,7 @@ def plan_repair(context: Context, assignment: Shards = None, disks: Shards = Non
     context.messages += evidence.describe(context.topology, planned.plan, planned.proposal)
     context.changed |= planned.plan.dynamic_left
     if planned.plan.dynamic_left and context.may_change():
-        with work_lock.alone():
+        with work_lock.locked():
             repair.end_cut_off()
     if planned.plan.refusals:
         raise NotRestored(_refusal(planned))
@@ -54,10 +54,10 @@ def restore_shards(context: Context, assignment: Shards = None, disks: Shards = 
         raise NotRestored(_refusal(planned))
     context.changed |= planned.plan.pending
     if context.may_change():
-        with work_lock.alone():
+        with work_lock.locked():
             restored = repair.restore()
         if restored.shards:
-            context.messages.append("%s restored after %.0f s" % (plan.are(list(restored.shards)), restored.elapsed))
+            context.messages.append("%s restored after %.0f s" % (plan.shards_are(list(restored.shards)), restored.elapsed))
         context.messages += restored.notes
 
 

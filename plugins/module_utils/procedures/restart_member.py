@@ -20,6 +20,6 @@ def restart_member(context: Context, force: bool = False) -> None:
 
 def move_leadership_away(context: Context, only_check: bool = False) -> None:
     """Move the leadership if this member has it. Fails if the other members are no quorum."""
-    move = transfer.Wish(context.topology, "away", context.host, REQUEST_TIMEOUT)
-    result = move.fulfil(transfer.TIMEOUT) if context.may_change() and not only_check else move.predict()
+    move = transfer.TransferRequest(context.topology, "away", context.host, REQUEST_TIMEOUT)
+    result = move.execute(transfer.TIMEOUT) if context.may_change() and not only_check else move.predict()
     context.changed |= result.before != result.after

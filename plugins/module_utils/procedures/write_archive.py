@@ -16,7 +16,7 @@ def write_archive(context: Context, path: str, is_written: bool, same_disk: bool
     """is_written: the disk had no space for the kept files, so the archive was written during the downtime."""
     context.renew_lock("write the copy of %s" % context.host, duration)
     context.changed = not is_written
-    with work_lock.alone():
+    with work_lock.locked():
         if not is_written and context.may_change():
             folder, name = os.path.split(path)
             path, _size = data_copy.save(context.data_dirs, folder, name, True, same_disk)

@@ -47,7 +47,7 @@ def to_json(downtimes: Downtimes) -> str:
     return json.dumps({host: asdict(entry) for host, entry in sorted(downtimes.items())})
 
 
-def noted(topology: Topology, host: str, timeout: float = REQUEST_TIMEOUT) -> Optional[Downtime]:
+def read_downtime(topology: Topology, host: str, timeout: float = REQUEST_TIMEOUT) -> Optional[Downtime]:
     """Return the host's recorded downtime, if any. Raises CallFailed, and ValueError if the record can't be read."""
     stored = through_any(topology, timeout, lambda etcd: etcd.get(key(topology.cluster)), Patience())
     return from_json(stored.value).get(host) if stored else None

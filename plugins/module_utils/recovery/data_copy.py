@@ -35,7 +35,7 @@ FINISHED = ".sst"
 PIECE = 1 << 20
 # The first installed program is used. The levels are chosen for a short outage, not for a small archive.
 COMPRESSORS = ((".tar.zst", ("zstd", "-q", "-T0", "-3")), (".tar.gz", ("gzip", "-1")))
-# In English on every host, because _last() skips these closing lines, which don't contain the cause.
+# In English on every host, because _last_line() skips these closing lines, which don't contain the cause.
 TAR = ("env", "LC_ALL=C", "tar")
 CLOSING = ("Exiting with failure status due to previous errors", "Child returned status", "Error is not recoverable: exiting now")
 
@@ -101,10 +101,10 @@ def _keep(source: str, copy: str) -> None:
     os.link(source, copy) if source.endswith(FINISHED) else shutil.copy2(source, copy)
 
 
-def release(paths: Sequence[str], only_look: bool = False) -> bool:
+def release(paths: Sequence[str], check_mode: bool = False) -> bool:
     """Delete the state kept by hold(), which takes space once HoraeDB deletes its own files. Return True if there was any."""
     held = [folder for folder in (os.path.join(path, HELD) for path in _outermost(paths)) if os.path.isdir(folder)]
-    for folder in [] if only_look else held:
+    for folder in [] if check_mode else held:
         shutil.rmtree(folder, ignore_errors=True)
     return bool(held)
 
@@ -186,7 +186,7 @@ def _saved(archive: str) -> List[str]:
     # Copies made by earlier releases have no list of directories. In a tar file, a directory comes before its files.
     result = subprocess.run([*TAR, "--list", "--quoting-style=literal", "--file=" + archive], capture_output=True, check=False)
     if result.returncode != 0:
-        raise CopyRefused("%s can't be read: %s" % (archive, _last(result.stderr)))
+        raise CopyRefused("%s can't be read: %s" % (archive, _last_line(result.stderr)))
     for name in result.stdout.decode(errors="replace").splitlines():
         if not saved or not ("/" + name).startswith(saved[-1] + "/"):
             saved.append("/" + name.rstrip("/"))
@@ -232,7 +232,7 @@ def _write(tar: List[str], compressor: Sequence[str], out: IO[bytes], held: bool
         # tar returns 1 if a file changed while it was read. For a kept file that is harmless: only its times change when HoraeDB deletes its own link.
         if codes != (0, 0) and not (held and codes == (1, 0)):
             errors.seek(0)
-            raise CopyRefused("the archive couldn't be written: %s" % (_last(errors.read()) or "exit codes %d and %d" % codes))
+            raise CopyRefused("the archive couldn't be written: %s" % (_last_line(errors.read()) or "exit codes %d and %d" % codes))
     return digest.hexdigest()
 
 
@@ -245,7 +245,7 @@ def _unpack(archive: str, source: str, path: str, user: str) -> None:
     result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     if result.returncode != 0:
         shutil.rmtree(staged, ignore_errors=True)
-        raise CopyRefused("%s can't be unpacked for %s: %s" % (archive, path, _last(result.stdout)))
+        raise CopyRefused("%s can't be unpacked for %s: %s" % (archive, path, _last_line(result.stdout)))
     owner = pwd.getpwnam(user)
     for parent, folders, files in os.walk(staged):
         for name in (*folders, *files):
@@ -313,6 +313,6 @@ def _pieces(stream: IO[bytes]) -> Iterator[bytes]:
     return iter(lambda: stream.read(PIECE), b"")
 
 
-def _last(output: bytes) -> str:
+def _last_line(output: bytes) -> str:
     lines = output.decode(errors="replace").strip().splitlines()
     return ([line for line in lines if not any(closing in line for closing in CLOSING)] or lines or [""])[-1]

@@ -41,7 +41,7 @@ def refuse(moves: Sequence[Tuple[str, str]]) -> None:
         common = os.path.commonpath([os.path.realpath(source), os.path.realpath(target)])
         if common in (os.path.realpath(source), os.path.realpath(target)):
             raise MoveRefused("%s and %s overlap. Choose a target outside the source directory" % (source, target))
-        if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and not _same(source, target):
+        if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and not _is_identical(source, target):
             raise MoveRefused("%s isn't empty. Choose another directory, or empty this one if its files aren't needed" % target)
         existing_dir = target
         while not os.path.isdir(existing_dir):
@@ -57,7 +57,7 @@ def refuse(moves: Sequence[Tuple[str, str]]) -> None:
 def copy_ahead(moves: Sequence[Tuple[str, str]]) -> bool:
     """Copy the files that never change while the daemon runs. Return True if there were any. move() copies the rest during the downtime."""
     copied = False
-    for source, target in _left(moves):
+    for source, target in _unfinished(moves):
         _begin(target)
         _remove_unfinished(source, target)
         copied = _copy_finished(source, target) or copied
@@ -66,7 +66,7 @@ def copy_ahead(moves: Sequence[Tuple[str, str]]) -> bool:
 
 def move(moves: Sequence[Tuple[str, str]]) -> bool:
     """Copy the data of the stopped daemon. Return True if anything had to be copied. Safe to repeat after an interruption."""
-    pending = _left(moves)
+    pending = _unfinished(moves)
     for source, target in pending:
         _begin(target)
         _remove_unfinished(source, target)
@@ -78,15 +78,15 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
             result = subprocess.run(command, capture_output=True, text=True, check=False)
             if result.returncode != 0:
                 raise MoveRefused("%s can't be copied to %s: %s" % (source, target, result.stderr.strip()[-300:]))
-        if not _same(source, target):
+        if not _is_identical(source, target):
             raise MoveRefused(_DIFFERS % (target, source))
         shutil.copystat(source, target)
         os.unlink(os.path.join(target, FILLING))
     return bool(pending)
 
 
-def _left(moves: Sequence[Tuple[str, str]]) -> List[Tuple[str, str]]:
-    return [(source, target) for source, target in moves if os.path.exists(os.path.join(target, FILLING)) or not _same(source, target)]
+def _unfinished(moves: Sequence[Tuple[str, str]]) -> List[Tuple[str, str]]:
+    return [(source, target) for source, target in moves if os.path.exists(os.path.join(target, FILLING)) or not _is_identical(source, target)]
 
 
 def _begin(target: str) -> None:
@@ -142,7 +142,7 @@ def unused(moves: Sequence[Tuple[str, str]], paths: Sequence[str]) -> List[str]:
     return [source for source, _target in moves if not any(os.path.commonpath([source, path]) == os.path.normpath(source) for path in paths)]
 
 
-def give(paths: Sequence[str], user: str) -> bool:
+def change_owner(paths: Sequence[str], user: str) -> bool:
     """Make `user` own all files. Return True if a file had another owner."""
     owner = pwd.getpwnam(user)
     changed = False
@@ -165,7 +165,7 @@ def _size(path: str) -> int:
     return total
 
 
-def _same(source: str, target: str) -> bool:
+def _is_identical(source: str, target: str) -> bool:
     """Compare names and sizes first, then the digests of all files that _copy() hasn't compared."""
     source_files, target_files = ({name: file for name, file in files(path) if name != FILLING} for path in (source, target))
     if set(source_files) != set(target_files) or any(os.path.getsize(source_files[name]) != os.path.getsize(target_files[name]) for name in source_files):

@@ -152,7 +152,7 @@ def switch(data_dir: str, user: str, replaced: str) -> str:
     staged = os.path.join(data_dir, STAGED)
     for path in (data_dir, staged, *_paths_below(staged)):
         os.chown(path, owner.pw_uid, owner.pw_gid)
-    old_dir = put_aside(data_dir, replaced)
+    old_dir = move_old_data(data_dir, replaced)
     with open(os.path.join(data_dir, UNFINISHED), "w", encoding="utf-8"):
         pass
     for part in PARTS:
@@ -161,7 +161,7 @@ def switch(data_dir: str, user: str, replaced: str) -> str:
     return old_dir
 
 
-def put_aside(data_dir: str, replaced: str) -> str:
+def move_old_data(data_dir: str, replaced: str) -> str:
     """Rename the directories of a stopped member. Return their new path, or "" if there were none."""
     old = [part for part in PARTS if os.path.exists(os.path.join(data_dir, part))]
     old_dir = os.path.join(data_dir, REPLACED + replaced)

@@ -183,7 +183,7 @@ class Membership:
 
     def has_current_address(self) -> bool:
         """Return True if the member list has the member's address from the inventory."""
-        return any(self._member.peer_url in entry.peer_urls for entry in self._listed())
+        return any(self._member.peer_url in entry.peer_urls for entry in self._member_list())
 
     def update_address(self) -> None:
         """Change the member's address in the list. It listens there after its next restart; existing connections continue until then."""
@@ -191,20 +191,20 @@ class Membership:
             member_id = Etcd(self._member.etcd, Client(self._timeout)).status().member_id
         except CallFailed:
             # The member is stopped, so it is found by its name, which only changes with its next start.
-            member_id = next((candidate.id for candidate in self._listed() if candidate.name == self._member.name), 0)
-        if not any(entry.id == member_id for entry in self._listed()):
+            member_id = next((candidate.id for candidate in self._member_list() if candidate.name == self._member.name), 0)
+        if not any(entry.id == member_id for entry in self._member_list()):
             raise MembershipRefused(
                 "the member list has no %s, so its address can't be changed. Restore the former horaemeta_node_name until the move is complete"
                 % self._member.name
             )
         through_any(self._topology, self._timeout, lambda etcd: etcd.update_member(member_id, self._member.peer_url), Patience())
 
-    def _listed(self) -> Tuple[EtcdMember, ...]:
+    def _member_list(self) -> Tuple[EtcdMember, ...]:
         return through_any(self._topology, self._timeout, lambda etcd: etcd.members(), Patience())
 
     def initial_cluster(self) -> str:
         """Return etcd's initial-cluster for this host: all members in the current list, even if the inventory has others."""
-        entries = self._listed()
+        entries = self._member_list()
         others = ["%s=%s" % (entry.name, entry.peer_urls[0]) for entry in entries if entry is not self._entry_in(entries)]
         return ",".join([*others, "%s=%s" % (self._member.name, self._member.peer_url)])
 

@@ -37,7 +37,7 @@ TAIL = 8 << 20
 TRIES = 2
 # Seconds. A data node that had to wait for HoraeMeta has its shards within a minute.
 PATIENCE = 90.0
-LOOK = 1.0
+INTERVAL = 1.0
 
 
 @dataclass(frozen=True)
@@ -107,8 +107,8 @@ class TableAgreement:
             waiting = set(closed) - {shard for _table, shard in refused}
             return "shard %d isn't open" % min(waiting) if waiting else None
 
-        wait(poll, patience, LOOK, clock=clock)
-        tables = self._listed(mapped)
+        wait(poll, patience, INTERVAL, clock=clock)
+        tables = self._tables_by_shard(mapped)
         missing = tuple(table for shard, entries in tables.items() for table in entries if (table.id, shard) in refused)
         stuck, started = {shard for _table, shard in refused}, process_start(self._log)
         old = [table for shard, entries in tables.items() if shard not in stuck for table in entries if started and table.created < started.timestamp()]
@@ -118,14 +118,14 @@ class TableAgreement:
         """Delete the metadata of the missing tables. Compare their ids, because another table may have the same name now."""
         leader = self._leader()
         for table in unopened.missing:
-            if any(table in entries for entries in self._listed(unopened.mapped).values()):
+            if any(table in entries for entries in self._tables_by_shard(unopened.mapped).values()):
                 try:
                     leader.delete_table(self._topology.cluster, table.name)
                 except BadAnswer as error:
                     if "not found" not in error.why:
                         raise
 
-    def _listed(self, shards: Sequence[int]) -> Dict[int, Tuple[TableEntry, ...]]:
+    def _tables_by_shard(self, shards: Sequence[int]) -> Dict[int, Tuple[TableEntry, ...]]:
         tables = self._leader().tables(self._topology.cluster, shards) if shards else {}
         return {shard: entries for shard, entries in tables.items() if shard in shards}
 

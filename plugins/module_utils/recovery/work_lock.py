@@ -18,18 +18,18 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Fail
 
 PATH = "/run/horaedb-data.lock"
 # Seconds to wait for earlier work that is almost complete.
-PATIENCE = 60.0
+TIMEOUT = 60.0
 
 
-class StillAtWork(Failure):
+class DataBusy(Failure):
     """Another process is working on the data. The text names it."""
 
     kind = "data.busy"
 
 
 @contextlib.contextmanager
-def alone(path: str = PATH, timeout: float = PATIENCE, create: bool = True) -> Iterator[None]:
-    """Hold the lock. Raise StillAtWork if another process keeps it for `timeout` seconds. create=False only checks it, without leaving a file."""
+def locked(path: str = PATH, timeout: float = TIMEOUT, create: bool = True) -> Iterator[None]:
+    """Hold the lock. Raise DataBusy if another process keeps it for `timeout` seconds. create=False only checks it, without leaving a file."""
     if not create and not os.path.exists(path):
         yield
         return
@@ -39,6 +39,6 @@ def alone(path: str = PATH, timeout: float = PATIENCE, create: bool = True) -> I
             os.pwrite(descriptor, b"%d" % os.getpid(), 0)
             yield
     except file_lock.Busy as busy:
-        raise StillAtWork(
+        raise DataBusy(
             "process %s of an interrupted run is still working on this host's data. Wait until it ends, or end it, and run the same command again" % busy.holder
         ) from busy

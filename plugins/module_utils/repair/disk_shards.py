@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Fail
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import READY, Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import are, the
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import shards_are, shards_text
 
 LOGS = ("wal", "manifest")
 SEGMENT = re.compile(r"seg_(\d+)$")
@@ -197,7 +197,7 @@ class _Proposing:
         foreign = [shard for shard in self._found if shard >= self._topology.shard_total]
         if foreign:
             yield "there are also files of %s, but the cluster has only %d shards. They may belong to another cluster" % (
-                the(sorted(foreign)),
+                shards_text(sorted(foreign)),
                 self._topology.shard_total,
             )
 
@@ -208,7 +208,7 @@ class _Proposing:
             elsewhere = [host for host in self._found.get(shard, []) if node is not None and host != node.host]
             if node is not None and elsewhere:
                 yield "%s mapped to %s, but %s also has files of it: shards were moved in this cluster" % (
-                    are([shard]),
+                    shards_are([shard]),
                     checks.node_label(node),
                     ", ".join(elsewhere),
                 )

@@ -38,7 +38,7 @@ class NotRestored(Failure):
 
 
 @dataclass(frozen=True)
-class Reign:
+class LeaderTerm:
     """A leader and its election. A leader that was elected again has forgotten which scheduler it ran."""
 
     leader: str
@@ -52,7 +52,7 @@ class DynamicWindow:
     """
 
     def __init__(
-        self, topology: Topology, reign: Optional[Reign], notes: List[str], timeout: float, clock: Clock, observation: Optional[Observation] = None
+        self, topology: Topology, reign: Optional[LeaderTerm], notes: List[str], timeout: float, clock: Clock, observation: Optional[Observation] = None
     ) -> None:
         self._topology = topology
         self._reign = reign
@@ -71,7 +71,7 @@ class DynamicWindow:
 
     def broken(self, observation: Observation) -> bool:
         """Return True if there was an election since the window was opened. Raises CallFailed."""
-        return reign_of(self._topology, observation, self._timeout) != self._reign
+        return read_leader_term(self._topology, observation, self._timeout) != self._reign
 
     def moves_shards(self, observation: Observation) -> Optional[bool]:
         return schedules_dynamically(self._topology, observation, self._timeout)
@@ -87,7 +87,7 @@ class DynamicWindow:
             changed = self._reign is None or self.broken(self._seen)
         except CallFailed:
             changed = True
-        if schedules or (changed and not (self._alone and schedules is False)):
+        if schedules or (changed and not (self._has_one_member and schedules is False)):
             self._depose(schedules)
 
     def _closed(self, _elapsed: float) -> Optional[str]:
@@ -97,7 +97,7 @@ class DynamicWindow:
             self._asked = self._set_static(observation)
         hang_problem = self._cure.act(observation)
         if hang_problem or observation.leader is None:
-            return hang_problem or transfer.nobody_leads(self._topology, observation)
+            return hang_problem or transfer.no_leader_reason(self._topology, observation)
         entry = observation.cluster.entry if observation.cluster else None
         if entry is not None and entry.topology_type == "static" and self._asked:
             return None
@@ -127,15 +127,15 @@ class DynamicWindow:
     def _depose(self, schedules: Optional[bool]) -> None:
         """Move the leadership: a leader elected in the window runs the dynamic scheduler until the next leader loads the type static."""
         reason = "runs the dynamic scheduler" if schedules else "may run the dynamic scheduler, because there may have been an election during the repair"
-        if self._alone:
+        if self._has_one_member:
             only_host = self._topology.members[0].host
             raise NotRestored(
                 "the topology type is static again, but HoraeMeta on %s %s, which moves shards away from their data. Restart it now "
                 "(systemctl restart horaemeta), then run %s" % (only_host, reason, PLAYBOOK)
             )
-        move = transfer.Wish(self._topology, "moved", None, self._timeout)
+        move = transfer.TransferRequest(self._topology, "moved", None, self._timeout)
         try:
-            result = move.fulfil(transfer.TIMEOUT, self._clock)
+            result = move.execute(transfer.TIMEOUT, self._clock)
         except transfer.TransferRefused as error:
             raise NotRestored(
                 "the topology type is static again, but the leader %s, which moves shards away from their data, and its leadership can't "
@@ -144,7 +144,7 @@ class DynamicWindow:
         self._notes.append("%s to start the static scheduler: %s %s" % (result.why, result.before, reason))
 
     @property
-    def _alone(self) -> bool:
+    def _has_one_member(self) -> bool:
         return len(self._topology.members) == 1
 
     def _still_dynamic(self, missing: str) -> str:
@@ -154,12 +154,12 @@ class DynamicWindow:
         )
 
 
-def reign_of(topology: Topology, observation: Observation, timeout: float) -> Reign:
+def read_leader_term(topology: Topology, observation: Observation, timeout: float) -> LeaderTerm:
     """Raises CallFailed."""
     leader = topology.member(observation.leader or "")
     if leader is None:
         raise CallFailed("HoraeMeta", "has no leader that all members agree on")
-    return Reign(leader.host, Etcd(leader.etcd, Client(timeout)).status().term)
+    return LeaderTerm(leader.host, Etcd(leader.etcd, Client(timeout)).status().term)
 
 
 def schedules_dynamically(topology: Topology, observation: Observation, timeout: float) -> Optional[bool]:

@@ -27,7 +27,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.dynamic_window import (
     DynamicWindow,
     NotRestored,
-    reign_of,
+    read_leader_term,
     schedules_dynamically,
 )
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Places, Plan
@@ -156,7 +156,7 @@ class Repair:
         return True
 
     def _put_back(self, observation: Observation, plan: Plan) -> None:
-        window = DynamicWindow(self.topology, reign_of(self.topology, observation, self.request_timeout), self.notes, self.request_timeout, self.clock)
+        window = DynamicWindow(self.topology, read_leader_term(self.topology, observation, self.request_timeout), self.notes, self.request_timeout, self.clock)
         with Stops() as stops:
             try:
                 try:
@@ -175,7 +175,7 @@ class Repair:
         if remaining.lost or remaining.refusals:
             raise NotRestored(
                 "the topology type is static again, but some shards aren't restored: %s. Run the repair again: %s"
-                % ("; ".join(remaining.refusals) or "%s still missing" % repair_plan.are(list(remaining.lost)), repair_plan.PLAYBOOK)
+                % ("; ".join(remaining.refusals) or "%s still missing" % repair_plan.shards_are(list(remaining.lost)), repair_plan.PLAYBOOK)
             )
 
     def _reopen(self, plan: Plan, window: DynamicWindow) -> None:
@@ -186,7 +186,7 @@ class Repair:
 
     def _move(self, plan: Plan) -> None:
         try:
-            result = transfer.Wish(self.topology, "moved", None, self.request_timeout).fulfil(transfer.TIMEOUT, self.clock)
+            result = transfer.TransferRequest(self.topology, "moved", None, self.request_timeout).execute(transfer.TIMEOUT, self.clock)
         except transfer.TransferRefused as error:
             raise NotRestored(str(error)) from error
         self.notes.append(result.why)
@@ -194,7 +194,7 @@ class Repair:
         def poll(_elapsed: float) -> Optional[str]:
             current_plan = self.plan()[1]
             is_restored = current_plan.known and not set(current_plan.lost) & set(plan.lost)
-            return None if is_restored else "; ".join(current_plan.refusals) or "%s still missing in the shard map" % repair_plan.are(list(plan.lost))
+            return None if is_restored else "; ".join(current_plan.refusals) or "%s still missing in the shard map" % repair_plan.shards_are(list(plan.lost))
 
         waited = wait(poll, self.timeout, INTERVAL, clock=self.clock)
         if waited.missing is not None:

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import READY, ClusterSeen, Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import READY, ClusterStatus, Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
@@ -61,7 +61,7 @@ class Plan:
         for host, shards in _by_place(self.lost):
             text.append(_describe_restore(self.topology_type, topology.node(host), host, shards))
         if self.unplaced:
-            text.append("%s forgotten, and the data node is unknown" % are(self.unplaced))
+            text.append("%s forgotten, and the data node is unknown" % shards_are(self.unplaced))
         if self.known and not self.pending and not self.refusals:
             text.append("no shard is forgotten")
         return text + ["refused: " + refusal for refusal in self.refusals]
@@ -99,7 +99,7 @@ def given(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
 def _read_problems(topology: Topology, observation: Observation, operator_places: Places) -> Iterator[str]:
     """Yield the reasons why no plan is possible."""
     if observation.leader is None or observation.cluster is None:
-        yield "no leader that all members agree on: %s" % transfer.nobody_leads(topology, observation)
+        yield "no leader that all members agree on: %s" % transfer.no_leader_reason(topology, observation)
         return
     cluster = observation.cluster
     # The operator's assignment replaces an unreadable record.
@@ -120,7 +120,7 @@ def _read_problems(topology: Topology, observation: Observation, operator_places
         yield "HoraeMeta reports the topology type static, but the inventory has dynamic. Set horaemeta_topology_type to static"
 
 
-def _is_left_dynamic(cluster: ClusterSeen, operator_places: Places) -> bool:
+def _is_left_dynamic(cluster: ClusterStatus, operator_places: Places) -> bool:
     recorded = cluster.record is not None and cluster.record.topology_type == "static"
     return cluster.entry is not None and cluster.entry.topology_type == "dynamic" and (recorded or bool(operator_places))
 
@@ -129,7 +129,7 @@ def _is_left_dynamic(cluster: ClusterSeen, operator_places: Places) -> bool:
 class _Static:
     topology: Topology
     seen: Observation
-    cluster: ClusterSeen
+    cluster: ClusterStatus
     given: Places
     unmapped: Tuple[int, ...]
 
@@ -199,7 +199,7 @@ class _Static:
             yield (
                 "%s mapped to no data node, and the assignment record (%s in etcd) %s. A shard must return to the node that has its data. Pass the "
                 "assignment with -e horaedb_assignment_file=FILE, a JSON file that maps shards to inventory hosts. A new cluster without "
-                "shards needs horaedb.cluster.site instead of a repair" % (are(unplaced), assignment.key(self.topology.cluster), record_problem)
+                "shards needs horaedb.cluster.site instead of a repair" % (shards_are(unplaced), assignment.key(self.topology.cluster), record_problem)
             )
 
     def _targets(self, placed: Places) -> Iterator[str]:
@@ -209,7 +209,7 @@ class _Static:
             if node is None:
                 yield (
                     "%s forgotten, and the data is on %s, which isn't a data node in the inventory. Add the node to the group horaedb, and "
-                    "check horaedb_server_addr and horaedb_grpc_port, which form its name" % (are(shards), name)
+                    "check horaedb_server_addr and horaedb_grpc_port, which form its name" % (shards_are(shards), name)
                 )
                 continue
             problem = checks.node_problem(self.topology, self.seen, node.host)
@@ -217,7 +217,7 @@ class _Static:
             if problem is None and (state is None or state.shards is None):
                 problem = checks.Problem(checks.NODE, "data node %s doesn't report its shards" % checks.node_label(node))
             if problem is not None:
-                yield "%s. Start HoraeDB on %s first: its disk has %s" % (problem, node.host, the(shards))
+                yield "%s. Start HoraeDB on %s first: its disk has %s" % (problem, node.host, shards_text(shards))
 
     def _strangers(self, placed: Places) -> Iterator[str]:
         """Yield data nodes that serve a lost shard which is assigned to another node. The data node may be right."""
@@ -228,7 +228,7 @@ class _Static:
                 yield (
                     "data node %s serves %s, which would be assigned to %s. If %s is right, pass the assignment with -e horaedb_assignment_file=FILE. "
                     "Otherwise restart HoraeDB on %s, which releases the shard"
-                    % (checks.node_label(node), the(foreign), ", ".join(assigned_nodes), node.host, node.host)
+                    % (checks.node_label(node), shards_text(foreign), ", ".join(assigned_nodes), node.host, node.host)
                 )
 
 
@@ -248,7 +248,7 @@ def _dynamic(topology: Topology, observation: Observation, unmapped: Tuple[int, 
             % only_host,
         )
     elif lost and transfer.successor(topology, observation, transfer.anybody_else, observation.leader or "") is None:
-        refusals = (transfer.nobody_else(topology, observation),)
+        refusals = (transfer.no_successor_reason(topology, observation),)
     return Plan("dynamic", {}, lost, refusals=refusals)
 
 
@@ -256,8 +256,8 @@ def _describe_restore(topology_type: str, node: Optional[Node], host: str, shard
     label = checks.node_label(node) if node else host
     if topology_type == "dynamic":
         text = "%s served by data node %s but missing in the shard map: the leadership is moved, because a new leader accepts the nodes' reports"
-        return text % (are(shards), label)
-    return "%s forgotten, and will be restored on data node %s" % (are(shards), label)
+        return text % (shards_are(shards), label)
+    return "%s forgotten, and will be restored on data node %s" % (shards_are(shards), label)
 
 
 def _by_place(places: Mapping[int, str]) -> List[Tuple[str, List[int]]]:
@@ -267,11 +267,11 @@ def _by_place(places: Mapping[int, str]) -> List[Tuple[str, List[int]]]:
     return list(shards_by_place.items())
 
 
-def the(shards: Sequence[int]) -> str:
+def shards_text(shards: Sequence[int]) -> str:
     """Return "shard 1" or "shards 1, 2"."""
     return "%s %s" % ("shard" if len(shards) == 1 else "shards", ", ".join(str(shard) for shard in shards))
 
 
-def are(shards: Sequence[int]) -> str:
+def shards_are(shards: Sequence[int]) -> str:
     """Return "shard 1 is" or "shards 1, 2 are"."""
-    return "%s %s" % (the(shards), "is" if len(shards) == 1 else "are")
+    return "%s %s" % (shards_text(shards), "is" if len(shards) == 1 else "are")

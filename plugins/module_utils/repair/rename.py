@@ -25,7 +25,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair.dynamic_win
 SETTLE = 20.0
 
 
-def rename(topology: Topology, node: Node, timeout: float, only_look: bool = False) -> Tuple[int, ...]:
+def rename(topology: Topology, node: Node, timeout: float, check_mode: bool = False) -> Tuple[int, ...]:
     """Unmap the node's shards and return them. Raises NotRestored, or CallFailed if no member answers.
 
     The assignment record changes last. Until then the operator can restore the inventory's former value.
@@ -33,14 +33,14 @@ def rename(topology: Topology, node: Node, timeout: float, only_look: bool = Fal
     observation = settled(topology, timeout, SETTLE)
     cluster, leader = observation.cluster, topology.member(observation.leader or "")
     if leader is None or cluster is None or cluster.view is None or cluster.record is None:
-        reason = "; ".join((*cluster.errors, *cluster.record_errors)) if leader and cluster else transfer.nobody_leads(topology, observation)
+        reason = "; ".join((*cluster.errors, *cluster.record_errors)) if leader and cluster else transfer.no_leader_reason(topology, observation)
         reason = reason or "there is no record of its shards. First run horaedb.cluster.site with its former address, which creates the record"
         raise NotRestored("%s can't be renamed now: %s" % (node.host, reason))
-    if not only_look and any(state.host == node.host and state.reachable for state in observation.nodes):
+    if not check_mode and any(state.host == node.host and state.reachable for state in observation.nodes):
         raise NotRestored("HoraeDB on %s is running, so it can't be renamed. Stop it first" % node.host)
     mapped = tuple(sorted(shard for shard, names in cluster.view.items() if node.name in names))
     shards = tuple(sorted({*mapped, *(shard for shard, name in cluster.record.shards.items() if name in (node.name, node.own_name))}))
-    if only_look or node.name == node.own_name:
+    if check_mode or node.name == node.own_name:
         return shards
     if mapped:
         HoraeMeta(leader.api, Client(timeout)).unmap(topology.cluster, mapped)

@@ -73,7 +73,7 @@ class Reopening:
         observation = observe(self._topology, self._timeout)
         leader = self._topology.member(observation.leader or "")
         if leader is None:
-            return transfer.nobody_leads(self._topology, observation)
+            return transfer.no_leader_reason(self._topology, observation)
         try:
             broken = self._window.broken(observation) or self._window.moves_shards(observation)
         except CallFailed as error:

@@ -12,11 +12,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.leader import SchedulingRefused
 
 
-def ensure(leader: HoraeMeta, desired: ClusterEntry, only_look: bool = False) -> bool:
+def ensure(leader: HoraeMeta, desired: ClusterEntry, check_mode: bool = False) -> bool:
     """Create the cluster or change its batch size. Return True if anything changes. Raises SchedulingRefused for fixed values, or CallFailed."""
     existing = next((entry for entry in leader.clusters() if entry.name == desired.name), None)
     if existing is None:
-        if not only_look:
+        if not check_mode:
             leader.create_cluster(desired)
         return True
     if replace(desired, id=existing.id, batch_size=existing.batch_size) != existing:
@@ -25,6 +25,6 @@ def ensure(leader: HoraeMeta, desired: ClusterEntry, only_look: bool = False) ->
             % (existing.name, existing.min_node_count, existing.shard_total, existing.topology_type)
         )
     changed = existing.batch_size != desired.batch_size
-    if changed and not only_look:
+    if changed and not check_mode:
         leader.set_topology_type(desired.name, desired.topology_type, desired.batch_size)
     return changed

@@ -20,7 +20,7 @@ def record_downtime(topology: Topology, host: str, record: Optional[downtime.Dow
 
     The nodes that took over the shards are recorded first, so that an interrupted run repeats both steps.
     """
-    shards_return = record is None and not topology.static and downtime.noted(topology, host, timeout) is not None
+    shards_return = record is None and not topology.static and downtime.read_downtime(topology, host, timeout) is not None
     if shards_return and any(node.reachable for node in observe(topology, timeout, (), [host], cluster=False).nodes):
         moved_shards.note_return(topology, [host], timeout, Patience())
     return downtime.change(topology, host, record, timeout)

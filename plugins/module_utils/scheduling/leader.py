@@ -26,14 +26,14 @@ class SchedulingRefused(Failure):
 
 def leader_host(topology: Topology, timeout: float) -> str:
     """Return the leader's host. Raises SchedulingRefused if there is no leader."""
-    return _known(topology, settled(topology, timeout, SETTLE).leader).host
+    return _member_on(topology, settled(topology, timeout, SETTLE).leader).host
 
 
 def client_of(topology: Topology, host: str, timeout: float) -> HoraeMeta:
-    return HoraeMeta(_known(topology, host).api, Client(timeout))
+    return HoraeMeta(_member_on(topology, host).api, Client(timeout))
 
 
-def _known(topology: Topology, host: Optional[str]) -> Member:
+def _member_on(topology: Topology, host: Optional[str]) -> Member:
     member = topology.member(host or "")
     if member is None:
         raise SchedulingRefused("HoraeMeta has no leader. Run horaedb.cluster.status")

@@ -49,14 +49,14 @@ class ShardSchedule:
             )
         self._topology = topology
         self._timeout = timeout
-        self._only_look = check_mode
+        self._check_mode = check_mode
         self._clock = clock
 
     def freeze(self, frozen: bool) -> bool:
         meta = self._leader()
         if meta.frozen(self._topology.cluster) == frozen:
             return False
-        if not self._only_look:
+        if not self._check_mode:
             if frozen:
                 meta = self._settled_leader()
             meta.freeze(self._topology.cluster, frozen)
@@ -69,7 +69,7 @@ class ShardSchedule:
         affinity = meta.affinities(self._topology.cluster).get(shard)
         if affinity == others:
             return False
-        if not self._only_look:
+        if not self._check_mode:
             if affinity is not None:
                 meta.remove_affinity(self._topology.cluster, shard)
             if others is not None:

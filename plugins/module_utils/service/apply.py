@@ -22,7 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import ima
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, verify
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host, refuse_an_orphan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.inspect import BINARY_MODE, DIRECTORY_MODE, ROOT, TEXT_MODE, UNIT_MODE
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ACTIVATION, Do, Found, Step
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ACTIVATION, ServiceFacts, Step, StepKind
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import (
     MANIFEST,
     Binary,
@@ -65,7 +65,7 @@ class Waits:
 class Transaction:
     host: Host
     desired: Desired
-    found: Found
+    found: ServiceFacts
     waits: Waits
     new_watch: Callable[[], Watch]
     new_wait: Callable[[], Optional[Wait]]
@@ -93,27 +93,27 @@ class Transaction:
             self.done.append(step.words)
 
     def _do(self, step: Step) -> None:
-        actions: Dict[Do, Callable[[str], None]] = {
-            Do.CLEAN: self.host.remove,
-            Do.RECORD: self._record,
-            Do.OUTSIDE: self._outside,
-            Do.FORGET: self._forget,
-            Do.OWN: self._own,
-            Do.DISTRUST: self._distrust,
-            Do.IMAGE: self._image,
-            Do.STAGE: self._stage,
-            Do.CORRECT: self._correct,
-            Do.LINK: self._link,
-            Do.SELECT: self._select,
-            Do.UNSELECT: self._unselect,
-            Do.AGE: self._age,
-            Do.SWITCH: self._switch,
-            Do.ENABLE: self._enable,
-            Do.RELOAD: self._reload,
-            Do.RESTART: self._restart,
-            Do.READY: self._ready,
-            Do.SETTLE: self._settle,
-            Do.PRUNE: self._prune,
+        actions: Dict[StepKind, Callable[[str], None]] = {
+            StepKind.CLEAN: self.host.remove,
+            StepKind.RECORD: self._record,
+            StepKind.OUTSIDE: self._outside,
+            StepKind.FORGET: self._forget,
+            StepKind.OWN: self._own,
+            StepKind.DISTRUST: self._distrust,
+            StepKind.IMAGE: self._image,
+            StepKind.STAGE: self._stage,
+            StepKind.CORRECT: self._correct,
+            StepKind.LINK: self._link,
+            StepKind.SELECT: self._select,
+            StepKind.UNSELECT: self._unselect,
+            StepKind.AGE: self._age,
+            StepKind.SWITCH: self._switch,
+            StepKind.ENABLE: self._enable,
+            StepKind.RELOAD: self._reload,
+            StepKind.RESTART: self._restart,
+            StepKind.READY: self._ready,
+            StepKind.SETTLE: self._settle,
+            StepKind.PRUNE: self._prune,
         }
         actions[step.do](step.arg)
 

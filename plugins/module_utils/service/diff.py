@@ -12,25 +12,25 @@ from typing import Dict, List, Optional, Sequence, Set
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.redact import Redactor
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Do, Found, Step
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ServiceFacts, Step, StepKind
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Desired
 
 _HIDDEN = "# (the difference is in a masked value)\n"
 
 
-def diff(host: Host, desired: Desired, host_state: Found, steps: Sequence[Step], redactor: Redactor) -> List[Dict[str, str]]:
+def diff(host: Host, desired: Desired, host_state: ServiceFacts, steps: Sequence[Step], redactor: Redactor) -> List[Dict[str, str]]:
     """Return one entry for each file that is written, one for the binary and one for the service."""
     kinds = {step.do for step in steps}
-    entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.do is Do.OUTSIDE]
+    entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.do is StepKind.OUTSIDE]
     base = _base(desired, host_state)
-    if Do.STAGE in kinds or any(d.kind != "attributes" for d in host_state.damage):
+    if StepKind.STAGE in kinds or any(d.kind != "attributes" for d in host_state.damage):
         entries += _texts(host, desired, base, redactor)
         entries += _program_entries(host, desired, base)
     entries += _service(desired, host_state, kinds)
     return [entry for entry in entries if entry["before"] != entry["after"]]
 
 
-def _base(desired: Desired, host_state: Found) -> Optional[str]:
+def _base(desired: Desired, host_state: ServiceFacts) -> Optional[str]:
     """Return the generation with which the diff compares."""
     if desired.generation in host_state.generations:
         return desired.generation
@@ -76,14 +76,14 @@ def _program_entries(host: Host, desired: Desired, base: Optional[str]) -> List[
     return [_entry(header, before, before if same else "%s\n" % after)]
 
 
-def _service(desired: Desired, host_state: Found, kinds: Set[Do]) -> List[Dict[str, str]]:
+def _service(desired: Desired, host_state: ServiceFacts, kinds: Set[StepKind]) -> List[Dict[str, str]]:
     service = host_state.service
     running = ("running generation %s" % service.running) if service.up else "not running"
-    after = "running generation %s" % desired.generation if Do.RESTART in kinds else running
+    after = "running generation %s" % desired.generation if StepKind.RESTART in kinds else running
     staged = host_state.staged
-    if Do.SELECT in kinds:
+    if StepKind.SELECT in kinds:
         staged = desired.generation
-    elif kinds & {Do.SETTLE, Do.UNSELECT}:
+    elif kinds & {StepKind.SETTLE, StepKind.UNSELECT}:
         staged = None
     return [_entry(desired.layout.service, running + _waiting(host_state.staged), after + _waiting(staged))]
 

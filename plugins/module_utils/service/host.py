@@ -42,7 +42,7 @@ class Stat:
 
 
 @dataclass(frozen=True)
-class Ran:
+class CommandResult:
     rc: int
     out: str
     err: str
@@ -53,7 +53,7 @@ class Ran:
         return "\n".join(part for part in (self.err.strip(), self.out.strip()) if part)
 
 
-class Looking(Protocol):
+class HostReader(Protocol):
     """The operations that inspect the host."""
 
     def read(self, path: str) -> Optional[bytes]: ...
@@ -68,10 +68,10 @@ class Looking(Protocol):
 
     def gid(self, group: str) -> Optional[int]: ...
 
-    def run(self, argv: Sequence[str], limit: float = 0) -> Ran: ...
+    def run(self, argv: Sequence[str], limit: float = 0) -> CommandResult: ...
 
 
-class Host(Looking, Protocol):
+class Host(HostReader, Protocol):
     """All operations. `write`, `symlink` and `rename` are atomic. All files belong to root and `group`."""
 
     def tail(self, path: str, offset: int, limit: int) -> bytes: ...
@@ -94,7 +94,7 @@ class Host(Looking, Protocol):
 
     def remove(self, path: str) -> None: ...
 
-    def run_as(self, user: str, group: str, argv: Sequence[str], limit: float) -> Ran: ...
+    def run_as(self, user: str, group: str, argv: Sequence[str], limit: float) -> CommandResult: ...
 
     def monotonic(self) -> float: ...
 
@@ -214,16 +214,16 @@ class TargetHost:
         elif os.path.lexists(path):
             os.unlink(path)
 
-    def run(self, argv: Sequence[str], limit: float = 0) -> Ran:
+    def run(self, argv: Sequence[str], limit: float = 0) -> CommandResult:
         """Run a program. It is killed after `limit` seconds."""
         bound = ["timeout", "--kill-after=2", "%g" % limit] if limit else []
         try:
-            return Ran(*self._module.run_command(bound + list(argv), environ_update=_PLAIN, errors="replace", handle_exceptions=False))
+            return CommandResult(*self._module.run_command(bound + list(argv), environ_update=_PLAIN, errors="replace", handle_exceptions=False))
         except OSError as error:
-            return Ran(CANNOT_RUN, "", "%s: %s" % (argv[0], error.strerror))
+            return CommandResult(CANNOT_RUN, "", "%s: %s" % (argv[0], error.strerror))
 
     # Not run_command() with setpriv or timeout: if the kernel refuses to run a file, these programs run it as a shell script.
-    def run_as(self, user: str, group: str, argv: Sequence[str], limit: float) -> Ran:
+    def run_as(self, user: str, group: str, argv: Sequence[str], limit: float) -> CommandResult:
         """Run a program as `user`, or as root if the user or the group doesn't exist yet."""
         try:
             # Python 3.8 doesn't have the arguments `user` and `group`.
@@ -238,14 +238,14 @@ class TargetHost:
                 preexec_fn=self._change_user(user, group),
             )
         except OSError as error:
-            return Ran(CANNOT_RUN, "", "%s: %s" % (argv[0], error.strerror))
+            return CommandResult(CANNOT_RUN, "", "%s: %s" % (argv[0], error.strerror))
         try:
             out, err = process.communicate(timeout=limit)
         except subprocess.TimeoutExpired:
             os.killpg(process.pid, signal.SIGKILL)
             process.communicate()
-            return Ran(TIMED_OUT, "", "")
-        return Ran(process.returncode, out.decode(errors="replace"), err.decode(errors="replace"))
+            return CommandResult(TIMED_OUT, "", "")
+        return CommandResult(process.returncode, out.decode(errors="replace"), err.decode(errors="replace"))
 
     def monotonic(self) -> float:
         return time.monotonic()

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any, List, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import TIMED_OUT, Host, Looking, Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import TIMED_OUT, CommandResult, Host, HostReader
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Image, Layout, Refused
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.version import version_text
 
@@ -52,20 +52,20 @@ def source_of(option: Optional[Mapping[str, Any]]) -> Source:
     )
 
 
-def question(image: Image) -> List[str]:
+def inspect_command(image: Image) -> List[str]:
     """Return the command that succeeds if the image exists."""
     return [_path(image), "image", "inspect", "--format={{.Id}}", image.reference]
 
 
-def present(host: Looking, image: Image) -> bool:
+def present(host: HostReader, image: Image) -> bool:
     if host.stat(_path(image)) is None:
         return False
-    result = host.run(question(image), _ASK_LIMIT)
+    result = host.run(inspect_command(image), _ASK_LIMIT)
     if result.rc == 0:
         return True
     if any(phrase in result.output.lower() for phrase in _ABSENT):
         return False
-    raise Refused("%s doesn't answer on this host, so it can't run %s: %s" % (image.engine, image.reference, _last(result)))
+    raise Refused("%s doesn't answer on this host, so it can't run %s: %s" % (image.engine, image.reference, _last_line(result)))
 
 
 def fetch(host: Host, layout: Layout, image: Image, source: Source) -> None:
@@ -73,7 +73,7 @@ def fetch(host: Host, layout: Layout, image: Image, source: Source) -> None:
     result = _load(host, image, source) if source.archive else _pull(host, layout, image, source)
     if result.rc != 0:
         verb = "load the archive with the image" if source.archive else "pull"
-        reason = "it timed out after %g s" % _FETCH_LIMIT if result.rc == TIMED_OUT else _last(result)
+        reason = "it timed out after %g s" % _FETCH_LIMIT if result.rc == TIMED_OUT else _last_line(result)
         raise Refused(_with_hint("%s on this host can't %s %s: %s. Nothing was switched." % (image.engine, verb, image.reference, reason), source))
     if not present(host, image):
         raise Refused(
@@ -92,9 +92,9 @@ def version(host: Host, image: Image) -> str:
     return version_text(result.out.strip() or result.err.strip(), image.reference[-64:])
 
 
-def explain(result: Ran) -> str:
+def explain(result: CommandResult) -> str:
     """Return the engine's error and its meaning."""
-    message = _last(result)
+    message = _last_line(result)
     if result.rc == TIMED_OUT:
         return "it timed out after %g s." % _PROOF_LIMIT
     if "NoCgroups" in message:
@@ -118,11 +118,11 @@ def named_in(manifest: Mapping[str, Any]) -> Optional[Tuple[str, str]]:
     return (str(engine), str(reference)) if engine and reference else None
 
 
-def _load(host: Host, image: Image, source: Source) -> Ran:
+def _load(host: Host, image: Image, source: Source) -> CommandResult:
     return host.run([_path(image), "load", "--quiet", "--input", source.archive], _FETCH_LIMIT)
 
 
-def _pull(host: Host, layout: Layout, image: Image, source: Source) -> Ran:
+def _pull(host: Host, layout: Layout, image: Image, source: Source) -> CommandResult:
     podman = image.engine == "podman"
     insecure = ["--tls-verify=false"] if podman and not source.tls_verify else []
     if not source.username:
@@ -151,7 +151,7 @@ def _path(image: Image) -> str:
     return container.engine_of(image.engine).path
 
 
-def _last(result: Ran) -> str:
+def _last_line(result: CommandResult) -> str:
     """Return the last relevant line. podman lists each attempt, docker refers to its help, and both write log lines."""
     lines = [line for line in (result.err.strip() or result.out.strip()).splitlines() if line.strip() and not _HELP.match(line)]
     lines = [line for line in lines if not line.startswith('time="')] or lines

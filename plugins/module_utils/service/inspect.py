@@ -12,8 +12,8 @@ from dataclasses import replace
 from typing import Any, Dict, List, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Looking, Stat
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import FOREIGN, Damage, Found, Service
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import HostReader, Stat
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import FOREIGN, Damage, Service, ServiceFacts
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MANIFEST, MARK, Desired, Layout, Refused
 
 # Permissions in a generation: the group reads secrets and runs the binary, others have no access.
@@ -35,7 +35,7 @@ _EXITED = "1"
 LINKS = ("current", "previous", "staged")
 
 
-def service(host: Looking, layout: Layout) -> Service:
+def service(host: HostReader, layout: Layout) -> Service:
     """Read the service's state from systemd and the process."""
     result = host.run(["systemctl", "show", layout.service, "--property=" + PROPERTIES])
     if result.rc != 0:
@@ -58,12 +58,12 @@ def service(host: Looking, layout: Layout) -> Service:
     )
 
 
-def installed(host: Looking, layout: Layout) -> Found:
+def installed(host: HostReader, layout: Layout) -> ServiceFacts:
     """Read the service, its unit and the names of its generations."""
     generations = [name for name in host.names(layout.generations) if not name.startswith(".")]
     unit = host.read(layout.unit)
     current, previous, staged = (_link(host, layout, name) for name in LINKS)
-    return Found(
+    return ServiceFacts(
         service=service(host, layout),
         unit=None if unit is None else unit.decode(errors="replace"),
         current=current,
@@ -74,7 +74,7 @@ def installed(host: Looking, layout: Layout) -> Found:
     )
 
 
-def found(host: Looking, desired: Desired) -> Found:
+def read_facts(host: HostReader, desired: Desired) -> ServiceFacts:
     """Read everything that the plan needs."""
     layout = desired.layout
     state = installed(host, layout)
@@ -105,17 +105,17 @@ def record_of(desired: Desired) -> Dict[str, List[str]]:
     return {"files": sorted(f.path for f in desired.outside), "links": sorted(path for path, _target in desired.links)}
 
 
-def recorded(host: Looking, layout: Layout) -> Dict[str, List[str]]:
+def recorded(host: HostReader, layout: Layout) -> Dict[str, List[str]]:
     """Return the paths that earlier runs created outside the root."""
     record = _parse_json(host.read(layout.record))
     return {kind: list(record.get(kind) or ()) for kind in ("files", "links", "made")}
 
 
-def manifest(host: Looking, directory: str) -> Mapping[str, Any]:
+def manifest(host: HostReader, directory: str) -> Mapping[str, Any]:
     return _parse_json(host.read(posixpath.join(directory, MANIFEST)))
 
 
-def differences(host: Looking, desired: Desired, generation: Optional[str]) -> List[str]:
+def differences(host: HostReader, desired: Desired, generation: Optional[str]) -> List[str]:
     """Return the parts in which `generation` differs from the desired state: `program`, `configuration`, or both."""
     if generation is None or generation == desired.generation or desired.staged:
         return []
@@ -147,7 +147,7 @@ def _parse_json(data: Optional[bytes]) -> Mapping[str, Any]:
     return parsed if isinstance(parsed, dict) else {}
 
 
-def _generation_of_process(host: Looking, pid: int) -> Optional[str]:
+def _generation_of_process(host: HostReader, pid: int) -> Optional[str]:
     environ = host.read("/proc/%d/environ" % pid)
     if environ is None:
         return None
@@ -155,17 +155,17 @@ def _generation_of_process(host: Looking, pid: int) -> Optional[str]:
     return values.get(MARK, FOREIGN)
 
 
-def _leftovers(host: Looking, directory: str) -> Tuple[str, ...]:
+def _leftovers(host: HostReader, directory: str) -> Tuple[str, ...]:
     """Return the files of an interrupted run. No other names here begin with a dot."""
     return tuple(posixpath.join(directory, name) for name in host.names(directory) if name.startswith("."))
 
 
-def _changed(host: Looking, path: str) -> int:
+def _changed(host: HostReader, path: str) -> int:
     stat = host.stat(path)
     return stat.mtime_ns if stat else 0
 
 
-def _link(host: Looking, layout: Layout, name: str) -> Optional[str]:
+def _link(host: HostReader, layout: Layout, name: str) -> Optional[str]:
     target = host.target(layout.link(name))
     return None if target is None else posixpath.basename(target)
 
@@ -174,7 +174,7 @@ def _has_permissions(stat: Optional[Stat], mode: int, gid: Optional[int]) -> boo
     return stat is not None and (stat.mode, stat.uid, stat.gid) == (mode, 0, gid)
 
 
-def _damage(host: Looking, desired: Desired, gid: Optional[int]) -> Tuple[Damage, ...]:
+def _damage(host: HostReader, desired: Desired, gid: Optional[int]) -> Tuple[Damage, ...]:
     damage = []
     for name, content in desired.texts.items():
         path = posixpath.join(desired.directory, name)
@@ -198,7 +198,7 @@ def _damage(host: Looking, desired: Desired, gid: Optional[int]) -> Tuple[Damage
     return tuple(damage if same else damage + [Damage(MANIFEST, "missing")])
 
 
-def _find_same_binary(host: Looking, desired: Desired, generations: List[str], gid: Optional[int]) -> Optional[str]:
+def _find_same_binary(host: HostReader, desired: Desired, generations: List[str], gid: Optional[int]) -> Optional[str]:
     """Return the path of the same binary in another generation, so that it isn't sent or stored again."""
     for generation in generations:
         manifest_data = manifest(host, desired.layout.generation(generation))
@@ -211,7 +211,7 @@ def _find_same_binary(host: Looking, desired: Desired, generations: List[str], g
     return None
 
 
-def _outside(host: Looking, desired: Desired) -> List[Damage]:
+def _outside(host: HostReader, desired: Desired) -> List[Damage]:
     damage = []
     for file in desired.outside:
         data = host.read(file.path)
@@ -225,7 +225,7 @@ def _outside(host: Looking, desired: Desired) -> List[Damage]:
     return damage
 
 
-def _is_linked(host: Looking, path: str, target: str) -> bool:
+def _is_linked(host: HostReader, path: str, target: str) -> bool:
     stat = host.stat(path)
     if stat and stat.kind != "link":
         raise Refused("%s is a %s, but must be a link to %s. Move it away." % (path, stat.kind, target))

@@ -62,7 +62,7 @@ class Damage:
 
 
 @dataclass(frozen=True)
-class Found:
+class ServiceFacts:
     """The state of the host. `generations`: the oldest first."""
 
     service: Service = Service()
@@ -88,7 +88,7 @@ class Found:
         return not self.distrusted or self.distrusted != self.service.invocation
 
 
-class Do(str, enum.Enum):
+class StepKind(str, enum.Enum):
     """The kinds of steps. apply.py carries out CLEAN to PRUNE, and remove.py the last four and some of the others."""
 
     CLEAN = "clean"
@@ -121,97 +121,97 @@ class Do(str, enum.Enum):
 class Step:
     """One step of a plan. `words`: its description for operators."""
 
-    do: Do
+    do: StepKind
     words: str
     arg: str = ""
 
 
 # Steps that change the service. If one of them fails, the transaction is rolled back.
-ACTIVATION = frozenset((Do.AGE, Do.SWITCH, Do.ENABLE, Do.RELOAD, Do.RESTART, Do.READY, Do.SETTLE))
+ACTIVATION = frozenset((StepKind.AGE, StepKind.SWITCH, StepKind.ENABLE, StepKind.RELOAD, StepKind.RESTART, StepKind.READY, StepKind.SETTLE))
 
 
-def stale(desired: Desired, host_state: Found) -> bool:
+def stale(desired: Desired, host_state: ServiceFacts) -> bool:
     """Return True if the process needs a restart to match the desired state."""
     return host_state.service.up and (host_state.service.running != desired.generation or not host_state.trusted or edited(desired, host_state))
 
 
-def edited(desired: Desired, host_state: Found) -> bool:
+def edited(desired: Desired, host_state: ServiceFacts) -> bool:
     """Return True if files were edited by hand that the process reads at its start. It may have been restarted since."""
     unit_edited = host_state.unit is not None and host_state.unit != desired.unit and generation_of(host_state.unit) == desired.generation
     return unit_edited or any(d.kind == "edited" for d in host_state.damage)
 
 
-def plan(desired: Desired, host_state: Found, state: str, force: bool = False, keep: int = 3) -> Tuple[Step, ...]:
+def plan(desired: Desired, host_state: ServiceFacts, state: str, force: bool = False, keep: int = 3) -> Tuple[Step, ...]:
     """Return the steps from `host_state` to `desired`, none if they match. `state` is one of INSTALLING."""
     prepare = [] if desired.staged else _outside(desired, host_state) + _generation(desired, host_state)
     activate = [] if state == STAGED else _service(desired, host_state, state, force)
     return tuple(prepare + activate + _prune(desired, host_state, prepare + activate, keep))
 
 
-def _outside(desired: Desired, host_state: Found) -> List[Step]:
-    steps = [Step(Do.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in host_state.leftovers]
+def _outside(desired: Desired, host_state: ServiceFacts) -> List[Step]:
+    steps = [Step(StepKind.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in host_state.leftovers]
     if not host_state.recorded:
-        steps.append(Step(Do.RECORD, "record the files outside of %s" % desired.root))
+        steps.append(Step(StepKind.RECORD, "record the files outside of %s" % desired.root))
     # A sysusers.d file creates the group that owns everything else.
     ranked = sorted(desired.outside, key=lambda f: f.apply != "sysusers")
     wrong = {d.name: d for d in host_state.outside}
     for file in ranked:
         if file.path in wrong:
-            steps.append(Step(Do.OUTSIDE, "%s %s" % (_verb(wrong[file.path]), file.path), file.path))
-    steps += [Step(Do.FORGET, "remove %s, which is no longer needed" % path, path) for path in host_state.unwanted]
+            steps.append(Step(StepKind.OUTSIDE, "%s %s" % (_verb(wrong[file.path]), file.path), file.path))
+    steps += [Step(StepKind.FORGET, "remove %s, which is no longer needed" % path, path) for path in host_state.unwanted]
     if not host_state.root_ok:
-        steps.append(Step(Do.OWN, "set owner and mode of %s and of its generation" % desired.root))
+        steps.append(Step(StepKind.OWN, "set owner and mode of %s and of its generation" % desired.root))
     return steps
 
 
-def _generation(desired: Desired, host_state: Found) -> List[Step]:
+def _generation(desired: Desired, host_state: ServiceFacts) -> List[Step]:
     steps = []
     if desired.image and not host_state.image:
-        steps.append(Step(Do.IMAGE, "fetch the image %s with %s" % (desired.image.reference, desired.image.engine)))
+        steps.append(Step(StepKind.IMAGE, "fetch the image %s with %s" % (desired.image.reference, desired.image.engine)))
     if desired.generation not in host_state.generations:
-        steps.append(Step(Do.STAGE, "stage generation %s" % desired.generation))
+        steps.append(Step(StepKind.STAGE, "stage generation %s" % desired.generation))
     else:
         # Record this before the correction. After an interruption nothing else would show that the process may have read the edited file.
         if edited(desired, host_state) and host_state.service.running == desired.generation and host_state.trusted:
-            steps.append(Step(Do.DISTRUST, "note that the running process may have read a file edited by hand"))
-        steps += [Step(Do.CORRECT, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in host_state.damage]
-    return steps + [Step(Do.LINK, "link %s" % path, path) for path in host_state.links]
+            steps.append(Step(StepKind.DISTRUST, "note that the running process may have read a file edited by hand"))
+        steps += [Step(StepKind.CORRECT, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in host_state.damage]
+    return steps + [Step(StepKind.LINK, "link %s" % path, path) for path in host_state.links]
 
 
-def _service(desired: Desired, host_state: Found, state: str, force: bool) -> List[Step]:
+def _service(desired: Desired, host_state: ServiceFacts, state: str, force: bool) -> List[Step]:
     service, generation = host_state.service, desired.generation
     replaced = host_state.unit != desired.unit or service.needs_reload
-    switch = [Step(Do.SWITCH, "switch %s to generation %s" % (desired.layout.unit, generation))] if replaced else []
-    enable = [] if service.enabled else [Step(Do.ENABLE, "enable %s" % desired.layout.service)]
-    reload = [Step(Do.RELOAD, "reload systemd")]
-    ready = [Step(Do.READY, "wait until %s is ready" % desired.name), Step(Do.SETTLE, "make %s current" % generation)]
+    switch = [Step(StepKind.SWITCH, "switch %s to generation %s" % (desired.layout.unit, generation))] if replaced else []
+    enable = [] if service.enabled else [Step(StepKind.ENABLE, "enable %s" % desired.layout.service)]
+    reload = [Step(StepKind.RELOAD, "reload systemd")]
+    ready = [Step(StepKind.READY, "wait until %s is ready" % desired.name), Step(StepKind.SETTLE, "make %s current" % generation)]
     in_place = switch + enable + (reload if switch or enable else [])
 
     if not service.up:
-        return in_place + [Step(Do.RESTART, "start %s" % desired.layout.service, "start")] + ready
+        return in_place + [Step(StepKind.RESTART, "start %s" % desired.layout.service, "start")] + ready
     if stale(desired, host_state) or (force and state == RESTARTED):
         if state == RESTARTED:
-            age = Step(Do.AGE, "wait until the process is old enough to be restarted")
-            return [age] + in_place + [Step(Do.RESTART, "restart %s" % desired.layout.service, "restart")] + ready
+            age = Step(StepKind.AGE, "wait until the process is old enough to be restarted")
+            return [age] + in_place + [Step(StepKind.RESTART, "restart %s" % desired.layout.service, "restart")] + ready
         if service.running == generation or generation_of(host_state.unit) == generation:
             return in_place
-        select = Step(Do.SELECT, "stage %s for the next restart; the process is left alone" % generation, generation)
+        select = Step(StepKind.SELECT, "stage %s for the next restart; the process is left alone" % generation, generation)
         return enable + (reload if enable else []) + ([] if host_state.staged == generation else [select])
     if host_state.current != generation:
         return in_place + ready
-    unselect = [] if host_state.staged is None else [Step(Do.UNSELECT, "drop the staged generation %s" % host_state.staged)]
+    unselect = [] if host_state.staged is None else [Step(StepKind.UNSELECT, "drop the staged generation %s" % host_state.staged)]
     return in_place + unselect
 
 
-def _prune(desired: Desired, host_state: Found, steps: List[Step], keep: int) -> List[Step]:
+def _prune(desired: Desired, host_state: ServiceFacts, steps: List[Step], keep: int) -> List[Step]:
     """Remove old generations only in a run that changes something. Otherwise a lower `keep` alone would be a change."""
     if not steps:
         return []
     used = {host_state.current, desired.generation}
-    if not any(step.do is Do.SETTLE for step in steps):
+    if not any(step.do is StepKind.SETTLE for step in steps):
         used |= {host_state.previous, host_state.staged, host_state.service.running, generation_of(host_state.unit)}
     spare = [g for g in host_state.generations if g not in used]
-    return [Step(Do.PRUNE, "remove generation %s" % g, g) for g in spare[: max(0, len(spare) - keep)]]
+    return [Step(StepKind.PRUNE, "remove generation %s" % g, g) for g in spare[: max(0, len(spare) - keep)]]
 
 
 def _verb(damage: Damage) -> str:

@@ -11,7 +11,7 @@ import re
 from typing import Dict, List, NamedTuple, Sequence, Set
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Found
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ServiceFacts
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout, Refused, generation_of
 
 _LISTEN = "0A"
@@ -49,7 +49,7 @@ def space(host: Host, needed_space: Dict[str, int]) -> None:
         )
 
 
-def strangers(host: Host, layout: Layout, host_state: Found) -> None:
+def refuse_foreign_unit(host: Host, layout: Layout, host_state: ServiceFacts) -> None:
     """Refuse to replace units and masks that this collection hasn't created."""
     target = host.target(layout.unit)
     if target is not None:

@@ -12,7 +12,7 @@ from typing import Callable, Dict, List, Mapping, Sequence, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image as service_image
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host, refuse_an_orphan
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Do, Service, Step
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Service, Step, StepKind
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout, Outside, Refused, generation_of
 
 # Seconds. `systemctl stop` itself waits for the unit's TimeoutStopSec=, by default 90 s.
@@ -23,18 +23,18 @@ def stop_plan(layout: Layout, service: Service, at_boot: bool = True) -> Tuple[S
     """Plan a stop that is followed by a start, so the process has to be as old as for a restart."""
     stop = _stop(layout, service)
     if service.enabled and not at_boot:
-        stop = (Step(Do.DISABLE, "disable %s" % layout.service), *stop)
-    return (Step(Do.AGE, "wait until the process is old enough to be stopped"), *stop) if service.up else stop
+        stop = (Step(StepKind.DISABLE, "disable %s" % layout.service), *stop)
+    return (Step(StepKind.AGE, "wait until the process is old enough to be stopped"), *stop) if service.up else stop
 
 
 def rerun_plan(layout: Layout, service: Service) -> Tuple[Step, ...]:
-    restart = (Step(Do.RESTART, "restart %s as it runs" % layout.service),)
-    return (Step(Do.AGE, "wait until the process is old enough to be restarted"), *restart) if service.up else restart
+    restart = (Step(StepKind.RESTART, "restart %s as it runs" % layout.service),)
+    return (Step(StepKind.AGE, "wait until the process is old enough to be restarted"), *restart) if service.up else restart
 
 
 def _stop(layout: Layout, service: Service) -> Tuple[Step, ...]:
     dead = service.active in ("inactive", "failed") and not service.up
-    return () if dead else (Step(Do.STOP, "stop %s" % layout.service),)
+    return () if dead else (Step(StepKind.STOP, "stop %s" % layout.service),)
 
 
 def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Outside], links: Sequence[Tuple[str, str]]) -> Tuple[Step, ...]:
@@ -46,18 +46,18 @@ def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Ou
         ours = generation_of(unit.decode(errors="replace")) is not None or host.target(layout.link("current")) is not None
         if not ours or host.target(layout.unit) is not None:
             raise Refused("%s wasn't installed by this collection, so nothing was removed. Remove it by hand." % layout.unit)
-        steps += [Step(Do.DISABLE, "disable %s" % layout.service), Step(Do.REMOVE, "remove %s" % layout.unit, layout.unit)]
-        steps.append(Step(Do.RELOAD, "reload systemd"))
-    steps += [Step(Do.REMOVE, "remove %s" % path, path) for path in _outside_paths(host, layout, record, files, links)]
-    steps += [Step(Do.RMDIR, "remove %s if it is empty" % path, path) for path in sorted(record["made"], reverse=True) if host.stat(path)]
+        steps += [Step(StepKind.DISABLE, "disable %s" % layout.service), Step(StepKind.REMOVE, "remove %s" % layout.unit, layout.unit)]
+        steps.append(Step(StepKind.RELOAD, "reload systemd"))
+    steps += [Step(StepKind.REMOVE, "remove %s" % path, path) for path in _outside_paths(host, layout, record, files, links)]
+    steps += [Step(StepKind.RMDIR, "remove %s if it is empty" % path, path) for path in sorted(record["made"], reverse=True) if host.stat(path)]
     manifests = [inspect.manifest(host, layout.generation(name)) for name in host.names(layout.generations)]
     images = sorted({image for image in map(service_image.named_in, manifests) if image})
-    steps += [Step(Do.IMAGE, "remove the image %s from %s if nothing else uses it" % (name, engine), engine + " " + name) for engine, name in images]
+    steps += [Step(StepKind.IMAGE, "remove the image %s from %s if nothing else uses it" % (name, engine), engine + " " + name) for engine, name in images]
     # Remove the record after the files that it lists, and the lock last. Runs that wait for the lock notice that its file has changed.
     own = [layout.generations, layout.link("staged"), layout.link("current"), layout.link("previous"), layout.distrusted, layout.record]
-    steps += [Step(Do.REMOVE, "remove %s" % path, path) for path in own + [layout.lock] if host.stat(path)]
+    steps += [Step(StepKind.REMOVE, "remove %s" % path, path) for path in own + [layout.lock] if host.stat(path)]
     if host.stat(layout.root) and all(posixpath.join(layout.root, name) in own + [layout.lock] for name in host.names(layout.root)):
-        steps.append(Step(Do.RMDIR, "remove %s" % layout.root, layout.root))
+        steps.append(Step(StepKind.RMDIR, "remove %s" % layout.root, layout.root))
     return tuple(steps)
 
 
@@ -68,15 +68,15 @@ def carry_out(host: Host, layout: Layout, service: Service, steps: Sequence[Step
         host.sleep(max(0.0, service.started + min_age - host.monotonic()))
         refuse_an_orphan(host, layout)
 
-    actions: Dict[Do, Callable[[str], None]] = {
-        Do.AGE: wait_for_age,
-        Do.STOP: lambda _arg: _systemctl(host, "stop", *([] if block else ["--no-block"]), layout.service),
-        Do.RESTART: lambda _arg: _systemctl(host, "restart", "--no-block", layout.service),
-        Do.DISABLE: lambda _arg: _systemctl(host, "disable", "--quiet", layout.service),
-        Do.RELOAD: lambda _arg: _systemctl(host, "daemon-reload"),
-        Do.IMAGE: lambda arg: service_image.drop(host, *arg.split(" ", 1)),
-        Do.REMOVE: host.remove,
-        Do.RMDIR: lambda path: None if host.names(path) else host.remove(path),
+    actions: Dict[StepKind, Callable[[str], None]] = {
+        StepKind.AGE: wait_for_age,
+        StepKind.STOP: lambda _arg: _systemctl(host, "stop", *([] if block else ["--no-block"]), layout.service),
+        StepKind.RESTART: lambda _arg: _systemctl(host, "restart", "--no-block", layout.service),
+        StepKind.DISABLE: lambda _arg: _systemctl(host, "disable", "--quiet", layout.service),
+        StepKind.RELOAD: lambda _arg: _systemctl(host, "daemon-reload"),
+        StepKind.IMAGE: lambda arg: service_image.drop(host, *arg.split(" ", 1)),
+        StepKind.REMOVE: host.remove,
+        StepKind.RMDIR: lambda path: None if host.names(path) else host.remove(path),
     }
     for step in steps:
         actions[step.do](step.arg)

@@ -12,8 +12,8 @@ from typing import Any, Callable, Dict, List, Mapping, Optional, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec as service_spec
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host, Looking, refuse_an_orphan
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Do, Found, Step
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host, HostReader, refuse_an_orphan
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ServiceFacts, Step, StepKind
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Desired, Layout, Refused
 
 # Seconds. A static cluster forgets a data node after 10 s, so the end of a stop must be noticed quickly.
@@ -64,7 +64,7 @@ def activate(host: Host, options: Mapping[str, Any], generation: str, check_mode
 
 
 def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
-    host_state = inspect.found(host, desired)
+    host_state = inspect.read_facts(host, desired)
     steps = plan.plan(desired, host_state, options["state"], options["force"], options["keep"])
     packages = _packages(host, options)
     if not steps and not packages:
@@ -74,7 +74,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     from ansible_collections.horaedb.cluster.plugins.module_utils.common import redact
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import diff, preconditions
 
-    preconditions.strangers(host, desired.layout, host_state)
+    preconditions.refuse_foreign_unit(host, desired.layout, host_state)
     lacks_binary = _lacks_binary(desired, host_state) and not host_state.twin
     _refuse(host, options, desired, host_state, steps, lacks_binary)
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
@@ -90,7 +90,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     if needs:
         return dict(_NOTHING, needs=needs, packages=packages)
     first_run = dict(_carry_out(host, options, desired, host_state, steps, redactor), **result)
-    if not any(step.do is Do.SELECT for step in steps) or first_run["running"] is not None:
+    if not any(step.do is StepKind.SELECT for step in steps) or first_run["running"] is not None:
         return first_run
     # The process was left running, but has died since, for example in a crash loop. There is no need to wait for a rolling
     # restart, and the staged generation may fix the cause.
@@ -99,7 +99,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
 
 
 def _carry_out(
-    host: Host, options: Mapping[str, Any], desired: Desired, host_state: Found, steps: Tuple[Step, ...], redactor: Any
+    host: Host, options: Mapping[str, Any], desired: Desired, host_state: ServiceFacts, steps: Tuple[Step, ...], redactor: Any
 ) -> Dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import image
     from ansible_collections.horaedb.cluster.plugins.module_utils.service.apply import RolledBack, Transaction, Waits
@@ -128,7 +128,7 @@ def _carry_out(
         failure["msg"] = redactor.mask(failure["msg"])
     except Refused as refused:
         raise Refused(redactor.mask(str(refused))) from refused
-    after = inspect.found(host, desired)
+    after = inspect.read_facts(host, desired)
     result = outcome(host, desired, after, steps)
     result.update(
         changed=bool(transaction.done) or bool(failure),
@@ -230,7 +230,7 @@ def _wait_stopped(host: Host, layout: Layout, new_wait: Callable[[], Any], timeo
     until.stopped()
 
 
-def outcome(host: Looking, desired: Desired, host_state: Found, steps: Tuple[Step, ...]) -> Dict[str, Any]:
+def outcome(host: HostReader, desired: Desired, host_state: ServiceFacts, steps: Tuple[Step, ...]) -> Dict[str, Any]:
     """Return the module's result for the present state of the host."""
     manifest = inspect.manifest(host, desired.directory)
     return dict(
@@ -250,7 +250,7 @@ def outcome(host: Looking, desired: Desired, host_state: Found, steps: Tuple[Ste
     )
 
 
-def _in_use(host: Looking, desired: Desired, host_state: Found) -> Dict[str, Any]:
+def _in_use(host: HostReader, desired: Desired, host_state: ServiceFacts) -> Dict[str, Any]:
     """Return the last generation that was ready, and the version output of its binary. Empty if there is none."""
     if host_state.current is None:
         return {}
@@ -258,7 +258,7 @@ def _in_use(host: Looking, desired: Desired, host_state: Found) -> Dict[str, Any
     return {"generation": host_state.current, "version": str(manifest.get("version", ""))}
 
 
-def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state: Found, steps: Tuple[Step, ...], lacks_binary: bool) -> None:
+def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state: ServiceFacts, steps: Tuple[Step, ...], lacks_binary: bool) -> None:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import preconditions
     from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import not_older
 
@@ -268,8 +268,8 @@ def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state
         manifest = inspect.manifest(host, desired.directory)
         not_older(desired.name, str(manifest.get("version", "")), str(_in_use(host, desired, host_state).get("version", "")))
     # A staged generation may be started when the daemon is already stopped. It is then too late to refuse.
-    needed_space = dict.fromkeys(options["paths"], options["space"]) if kinds & {Do.RESTART, Do.SELECT} else {}
-    if Do.STAGE in kinds or host_state.damage:
+    needed_space = dict.fromkeys(options["paths"], options["space"]) if kinds & {StepKind.RESTART, StepKind.SELECT} else {}
+    if StepKind.STAGE in kinds or host_state.damage:
         needed_space[desired.root] = options["space"] + ((options["binary"].get("size") or 0) if lacks_binary else 0)
     preconditions.space(host, needed_space)
     if "start" in _verbs(steps) and host_state.service.active in ("inactive", "failed"):
@@ -288,7 +288,7 @@ def _packages(host: Host, options: Mapping[str, Any]) -> List[str]:
     return list(missing.values())
 
 
-def _lacks_binary(desired: Desired, host_state: Found) -> bool:
+def _lacks_binary(desired: Desired, host_state: ServiceFacts) -> bool:
     if desired.binary is None:
         return False
     name = desired.binary.name
@@ -296,7 +296,7 @@ def _lacks_binary(desired: Desired, host_state: Found) -> bool:
 
 
 def _verbs(steps: Tuple[Step, ...]) -> List[str]:
-    return [step.arg for step in steps if step.do is Do.RESTART]
+    return [step.arg for step in steps if step.do is StepKind.RESTART]
 
 
 def _until_ready(options: Mapping[str, Any]) -> Any:

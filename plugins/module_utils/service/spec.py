@@ -225,7 +225,7 @@ def sha256_of(checksum: str, variable: str) -> str:
 
 def from_options(options: Mapping[str, Any]) -> Desired:
     """Create the desired state from the module's options. Raises Refused with the remedy if they are invalid."""
-    name = _plain(options["name"], "name")
+    name = _checked_name(options["name"], "name")
     layout = Layout(name, root_of(options))
     binary = _binary(options.get("binary"))
     executable = options.get("executable") or ""
@@ -240,7 +240,7 @@ def from_options(options: Mapping[str, Any]) -> Desired:
         )
     if image and "@image@" not in unit:
         raise Refused("unit: the text of %s must name the image that it runs as @image@." % layout.service)
-    configs = tuple((_plain(c["name"], "configs"), c["content"]) for c in options.get("configs") or ())
+    configs = tuple((_checked_name(c["name"], "configs"), c["content"]) for c in options.get("configs") or ())
     _refuse_duplicates([c for c, _content in configs] + [MANIFEST, ENVIRONMENT, layout.service] + ([binary.name] if binary else []))
     return Desired(
         name=name,
@@ -290,7 +290,7 @@ def _binary(option: Optional[Mapping[str, Any]]) -> Optional[Binary]:
     if not option.get("checksum"):
         raise Refused("binary.checksum is missing: sha256:<hex> of %s." % option["name"])
     return Binary(
-        name=_plain(option["name"], "binary.name"),
+        name=_checked_name(option["name"], "binary.name"),
         sha256=sha256_of(option["checksum"], "binary.checksum"),
         version_command=tuple(option.get("version_command") or ()),
     )
@@ -327,7 +327,7 @@ def _environment(environment: Mapping[str, Any]) -> Tuple[Tuple[str, str], ...]:
     return tuple(sorted(texts.items()))
 
 
-def _plain(name: str, option: str) -> str:
+def _checked_name(name: str, option: str) -> str:
     if not _PLAIN_NAME.match(name):
         raise Refused("%s: %r has to be a plain name (letters, digits, dot, dash and underscore), not a path." % (option, name))
     return name

@@ -12,7 +12,7 @@ import re
 from typing import Callable, Iterator, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CANNOT_RUN, TIMED_OUT, Host, Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CANNOT_RUN, TIMED_OUT, CommandResult, Host
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import FURTHER, Desired, Refused
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.version import version_text
 
@@ -33,7 +33,7 @@ _NUMBERS = re.compile(r"(?<![\d.])(\d+)\.(\d+)\.(\d+)")
 def version(host: Host, desired: Desired, directory: str) -> str:
     """Return the version output of the binary in `directory`. Raises Refused with the remedy if the binary can't run here."""
     if desired.image:
-        return _named(desired, image.version(host, desired.image), desired.image.version_command)
+        return _checked_version(desired, image.version(host, desired.image), desired.image.version_command)
     if desired.binary is None or not desired.binary.version_command:
         return ""
     path = posixpath.join(directory, desired.binary.name)
@@ -44,10 +44,10 @@ def version(host: Host, desired: Desired, directory: str) -> str:
             "%s doesn't run on this host: %s Nothing was switched; the new binary was removed again."
             % (desired.binary.name, explain(result, path, _is_noexec, os.uname().machine))
         )
-    return _named(desired, version_text(result.out.strip() or result.err.strip(), desired.binary.sha256), desired.binary.version_command)
+    return _checked_version(desired, version_text(result.out.strip() or result.err.strip(), desired.binary.sha256), desired.binary.version_command)
 
 
-def _named(desired: Desired, output: str, command: Sequence[str]) -> str:
+def _checked_version(desired: Desired, output: str, command: Sequence[str]) -> str:
     """Return the version output. Raises Refused if it comes from another program or is empty, as from /bin/true."""
     if command and desired.product.lower() not in output.lower():
         facts = (desired.name, desired.product, " ".join(command), output[:200])
@@ -65,7 +65,7 @@ def not_older(name: str, version_: str, in_use: str) -> None:
         )
 
 
-def explain(result: Ran, path: str, noexec: Callable[[str], bool], machine: str) -> str:
+def explain(result: CommandResult, path: str, noexec: Callable[[str], bool], machine: str) -> str:
     """Return the loader's error and its meaning."""
     output = result.output.replace(posixpath.dirname(path) + "/", "")
     newer = _NEWER_LIBC.search(output)
@@ -104,7 +104,7 @@ def unit(host: Host, desired: Desired, directory: str) -> None:
     lines = [line for line in result.output.splitlines() if desired.layout.service in line]
     if result.rc != 0 and not all(map(_IGNORED.search, lines)):
         raise Refused("systemd refuses the unit %s: %s" % (desired.layout.service, "; ".join(lines)))
-    ignored = list(_lost(text, [line for line in lines if "verify/%s:" % desired.layout.service in line]))
+    ignored = list(_ignored_lines(text, [line for line in lines if "verify/%s:" % desired.layout.service in line]))
     if ignored:
         raise Refused(
             "systemd would ignore %s in the unit %s. Correct the variable that sets it, such as horaedb_service_options."
@@ -112,7 +112,7 @@ def unit(host: Host, desired: Desired, directory: str) -> None:
         )
 
 
-def _lost(unit_text: str, reported: Sequence[str]) -> Iterator[str]:
+def _ignored_lines(unit_text: str, reported: Sequence[str]) -> Iterator[str]:
     """Return the operator's lines that systemd would ignore. Older versions of systemd may also ignore lines of our sandbox, which is accepted."""
     lines = unit_text.split("\n")
     for match in filter(None, map(_IGNORED.search, reported)):

@@ -18,7 +18,7 @@ import time
 from dataclasses import dataclass
 from typing import Any, Dict, List, Mapping, Optional
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import at_once
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage import trust
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage.proxy import Proxy
@@ -97,7 +97,7 @@ def _addresses(host: str, port: int, timeout: float) -> Any:
         except (OSError, UnicodeError) as error:
             return error
 
-    resolved = at_once({host: resolve}, timeout).get(host)
+    resolved = run_parallel({host: resolve}, timeout).get(host)
     if resolved is None:
         raise Broken(RequestStep.NAME, "no resolver answered within %g s" % timeout)
     if isinstance(resolved, Exception):

@@ -32,7 +32,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.storage.proxy impo
 TABLE = "horaedb_object_store"
 
 # Seconds. S3 refuses a signature if the clock is 15 minutes off. A clock that is one minute off may drift that far.
-SKEW_REFUSED, SKEW_TOLD = 900, 60
+SKEW_REFUSED, SKEW_WARNING = 900, 60
 
 # Error codes of S3 and OSS, by meaning.
 _NO_BUCKET = ("NoSuchBucket",)
@@ -46,7 +46,7 @@ _BARE = {"bucket": "store.bucket", "region": "store.region", "key_id": "store.ke
 
 
 @dataclass
-class TriedStore:
+class StoreResult:
     """The result of a test. `holds`: whether there are objects below the prefix, None if unknown. `owner`: the mark of the cluster that owns it, if any."""
 
     findings: List[Finding] = field(default_factory=list)
@@ -65,9 +65,9 @@ def finding(rule: str, problem: str, change: str, severity: str = "error") -> Fi
     return Finding(rule, (), problem, change, severity)
 
 
-def attempt(table: Mapping[str, Any], environment: Mapping[str, str], write: bool, timeout: float) -> TriedStore:
+def attempt(table: Mapping[str, Any], environment: Mapping[str, str], write: bool, timeout: float) -> StoreResult:
     """Test the store and return the findings. `environment`: the variables of the daemon's process. Without `write` nothing is written to the store."""
-    result = TriedStore()
+    result = StoreResult()
     try:
         store = _store(table, environment, timeout)
         _Attempt(store, result).run(write)
@@ -80,7 +80,7 @@ def claim(table: Mapping[str, Any], environment: Mapping[str, str], mark: Mappin
     """Write the mark of the cluster that owns the prefix, and read it back."""
     try:
         store = _store(table, environment, timeout)
-        store_check = _Attempt(store, TriedStore())
+        store_check = _Attempt(store, StoreResult())
         text = owner_mark.to_bytes(mark)
         store_check.request("write", "PUT", store.key(OWNER), text)
         store_check.compare(OWNER, text)
@@ -106,7 +106,7 @@ def _store(table: Mapping[str, Any], environment: Mapping[str, str], timeout: fl
 
 
 class _Attempt:
-    def __init__(self, store: Store, result: TriedStore) -> None:
+    def __init__(self, store: Store, result: StoreResult) -> None:
         self._store = store
         self._tried = result
         self._clock_seen = False
@@ -205,7 +205,7 @@ class _Attempt:
             skew = self._store.clock() - parsedate_to_datetime(answer.headers["date"]).timestamp()
         except (TypeError, ValueError, IndexError, OverflowError):
             return
-        if abs(skew) < SKEW_TOLD:
+        if abs(skew) < SKEW_WARNING:
             return
         severity = WARNING if abs(skew) < SKEW_REFUSED else "error"
         direction = "ahead of" if skew > 0 else "behind"

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any, Dict, List, Mapping, Optional, Tuple
 from urllib.parse import urlsplit
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import at_once
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Finding
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage import connection, kafka
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage.connection import Broken, RequestStep, without_login
@@ -26,7 +26,7 @@ Address = Tuple[str, int]
 
 
 @dataclass
-class TriedWal:
+class WalResult:
     """The result of a test. `topics`: topics with HoraeDB's names, None if no broker answered. `kafka`: ID of the Kafka cluster, None if unknown."""
 
     place: str = ""
@@ -35,7 +35,7 @@ class TriedWal:
     kafka: Optional[str] = None
 
 
-def attempt(table: Mapping[str, Any], timeout: float) -> TriedWal:
+def attempt(table: Mapping[str, Any], timeout: float) -> WalResult:
     """Test the WAL without changing it. Faults of brokers and networks never raise an exception."""
     if table.get("type") == "Kafka":
         return _kafka(_table(table, "kafka"), timeout)
@@ -67,8 +67,8 @@ def named(address: Address) -> str:
     return "%s:%d" % address
 
 
-def _kafka(table: Mapping[str, Any], timeout: float) -> TriedWal:
-    result = TriedWal(place="Kafka")
+def _kafka(table: Mapping[str, Any], timeout: float) -> WalResult:
+    result = WalResult(place="Kafka")
     brokers = _table(table, "client").get("boost_brokers")
     addresses: List[Address] = []
     for text in brokers if isinstance(brokers, list) else []:
@@ -85,7 +85,7 @@ def _kafka(table: Mapping[str, Any], timeout: float) -> TriedWal:
     if result.findings:
         return result
     result.place = "Kafka %s" % ", ".join(map(named, addresses))
-    answers = at_once({address: partial(_metadata_of, address, timeout) for address in addresses}, 3 * timeout)
+    answers = run_parallel({address: partial(_metadata_of, address, timeout) for address in addresses}, 3 * timeout)
     results: Dict[Address, Any] = {address: answers.get(address, NotKafka("nothing came back within %g s" % (3 * timeout))) for address in addresses}
     metadata = [answer for answer in results.values() if isinstance(answer, Metadata)]
     # HoraeDB tries the brokers in its list until one answers.
@@ -135,7 +135,7 @@ def _check_advertised(brokers: List[Address], timeout: float) -> List[Finding]:
         return None
 
     timed_out = Broken(RequestStep.CONNECT, "nothing came back within %g s" % (2 * timeout))
-    answers = at_once({broker: partial(try_connect, broker) for broker in brokers}, 2 * timeout)
+    answers = run_parallel({broker: partial(try_connect, broker) for broker in brokers}, 2 * timeout)
     return [
         finding(
             "wal.advertised",
@@ -155,7 +155,7 @@ def _check_replication(table: Mapping[str, Any], brokers: int) -> List[Finding]:
     return [finding("wal.replication", problem, "Set it to %d at most." % brokers)]
 
 
-def _check_obkv(table: Mapping[str, Any], timeout: float) -> TriedWal:
+def _check_obkv(table: Mapping[str, Any], timeout: float) -> WalResult:
     url = str(table.get("param_url") or "")
     parts = urlsplit(url)
     try:
@@ -164,8 +164,8 @@ def _check_obkv(table: Mapping[str, Any], timeout: float) -> TriedWal:
         address = ("", 0)
     if parts.scheme not in ("http", "https") or not address[0]:
         problem = "%s is %r, which isn't an http:// address." % (PARAM_URL, without_login(url.partition("?")[0]))
-        return TriedWal(findings=[finding("wal.url", problem, "Set it to the obconfig_url of OceanBase's config server.")])
-    result = TriedWal(place="Obkv %s" % named(address))
+        return WalResult(findings=[finding("wal.url", problem, "Set it to the obconfig_url of OceanBase's config server.")])
+    result = WalResult(place="Obkv %s" % named(address))
     try:
         connection.reach(*address, timeout).close()
     except Broken as broken:

@@ -17,7 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health import chec
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.checks import Problem
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure, keepers
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure, keeper_delay
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment
@@ -140,7 +140,7 @@ def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
             ]
         cure_step = None if gate.dry else cure.act(observation)
         hung_since = (elapsed if hung_since is None else hung_since) if observation.hung else None
-        if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keepers(gate.topology, observation.hung):
+        if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keeper_delay(gate.topology, observation.hung):
             raise failure(elapsed, "")
         # Check mode starts and removes no daemons.
         blocking = [problem for problem in problems if not (gate.dry and problem.kind in (checks.SILENT, checks.STRANGER))]
@@ -170,11 +170,11 @@ class Proved:
 
 def proved(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Proved:
     """Write, flush and read through every data node. Raises Failed."""
-    proof = write_read_test.Proof(topology, lambda: not Gate(topology).look(Cure(topology))[1], login=login)
+    proof = write_read_test.WriteReadTest(topology, lambda: not Gate(topology).look(Cure(topology))[1], login=login)
     heading = "cluster %s looks ready but doesn't work" % topology.cluster
     try:
         waited = wait(proof.poll, timeout, interval)
-    except write_read_test.NotProved as error:
+    except write_read_test.WriteReadFailed as error:
         raise Failed(heading, [str(error), *proof.notes]) from error
     if waited.missing is not None:
         raise Failed("%s, even after waiting %.0f s" % (heading, waited.elapsed), [waited.missing, *proof.notes])

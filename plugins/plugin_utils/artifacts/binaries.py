@@ -17,7 +17,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Fetching
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import DownloadSettings
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables, defaults
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import this_run
 
@@ -40,7 +40,7 @@ def _open_url(*args: Any, **options: Any) -> Any:
     return open_url(*args, **options)
 
 
-def fetching_of(values: Mapping[str, Any]) -> Fetching:
+def fetching_of(values: Mapping[str, Any]) -> DownloadSettings:
     """Return the settings for downloads from the variables in FETCHING. Raises Refused."""
 
     def is_enabled(name: str) -> bool:
@@ -51,7 +51,7 @@ def fetching_of(values: Mapping[str, Any]) -> Fetching:
 
     text = {name: "" if values[name] is None else str(values[name]) for name in FETCHING}
     registry = Registry(text["horaedb_cluster_registry_username"], text["horaedb_cluster_registry_password"], is_enabled("horaedb_cluster_registry_tls_verify"))
-    return Fetching(_open_url, this_run().id, registry, text["horaedb_cluster_image_architecture"], is_enabled("horaedb_cluster_unchecked_downloads"))
+    return DownloadSettings(_open_url, this_run().id, registry, text["horaedb_cluster_image_architecture"], is_enabled("horaedb_cluster_unchecked_downloads"))
 
 
 def on_controller(src: str, find_needle: FindNeedle) -> str:
@@ -74,7 +74,7 @@ def os_errors_as_refused() -> Iterator[None]:
         raise Refused("%s on the controller: %s." % (error.filename or cache_dir(os.environ), error.strerror or error)) from error
 
 
-def wanted(reader: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:
+def hosts_by_binary(reader: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:
     """Return the different options `binary` of a role as JSON, each with its hosts. Hosts without a binary are omitted; argument_specs reports them."""
     hosts_by_source: dict[str, list[str]] = {}
     names = {"src": role + "_binary", "checksum": role + "_checksum", "image_path": role + "_image_binary", "engine": role + "_install_method"}

@@ -27,7 +27,7 @@ def cache_dir(environ: Mapping[str, str]) -> pathlib.Path:
     return pathlib.Path(home) / "horaedb.cluster"
 
 
-def kept(cache: pathlib.Path, sha256: str) -> Optional[pathlib.Path]:
+def cached_file(cache: pathlib.Path, sha256: str) -> Optional[pathlib.Path]:
     """Return the cached file with this digest, if it exists and is undamaged."""
     path = cache / "artifacts" / sha256
     return path if path.exists() and digest_of(path, cache) == sha256 else None

@@ -25,7 +25,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir, digest_of, locked
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_layers import Archive, archive_files, layers_of, manifest_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import OCI_ARCHIVE, ImageReference, image_reference
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import shown
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import redact_url
 
 _REGISTRY = "docker.io"
 _SMALL = 4 << 20
@@ -80,7 +80,7 @@ def host_image(image: Mapping[str, Any], find: Callable[[str], str], architectur
 
 def named(src: Any) -> str:
     """Return one or several sources for messages, without passwords."""
-    return ", ".join(shown(source) if "://" in source else source for source in map(str, src if isinstance(src, list) else [src]))
+    return ", ".join(redact_url(source) if "://" in source else source for source in map(str, src if isinstance(src, list) else [src]))
 
 
 def qualified(name: str) -> str:

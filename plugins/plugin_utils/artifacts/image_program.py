@@ -48,7 +48,7 @@ class ImageProgram:
         digest_file = self._note()
         with cache.locked(digest_file):
             if digest_file.exists():
-                cached = cache.kept(self.cache, digest_file.read_text(encoding="ascii"))
+                cached = cache.cached_file(self.cache, digest_file.read_text(encoding="ascii"))
                 if cached:
                     return self._checked(cached)
             path = cache.keep(self.cache, self._extract)

@@ -18,7 +18,14 @@ from dataclasses import dataclass, field, replace
 from typing import IO, Any, Callable, List, Mapping, Protocol, Sequence, TypeVar
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, sha256_of
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir, digest_of, keep, kept, locked, once_in_a_run
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import (
+    cache_dir,
+    cached_file,
+    digest_of,
+    keep,
+    locked,
+    once_in_a_run,
+)
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_program import ImageProgram
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import image_reference
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry, Skopeo
@@ -43,7 +50,7 @@ class Artifact(Protocol):
 
 
 @dataclass(frozen=True)
-class Fetching:
+class DownloadSettings:
     """Settings for downloads. `run` identifies the run of ansible-playbook; open_url is Ansible's."""
 
     open_url: Callable[..., Any]
@@ -53,7 +60,7 @@ class Fetching:
     unchecked: bool = False
 
 
-def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: Fetching) -> Artifact:
+def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: DownloadSettings) -> Artifact:
     """Convert the option `binary` of the module `daemon`: a file, a URL, an image, or a list of them. Raises Refused.
 
     find: returns the path of a file on the controller; raises Refused.
@@ -78,7 +85,7 @@ def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: F
     return sources[0] if len(sources) == 1 else Mirrors(sources)
 
 
-def _source(src: str, binary: Mapping[str, Any], expected: str | None, find: Callable[[str], str], fetching: Fetching) -> Artifact:
+def _source(src: str, binary: Mapping[str, Any], expected: str | None, find: Callable[[str], str], fetching: DownloadSettings) -> Artifact:
     cache = cache_dir(os.environ)
     image = image_reference(src)
     if image:
@@ -143,7 +150,7 @@ class Download:
 
     def local(self) -> pathlib.Path:
         with locked(self.cache / "artifacts" / self.expected):
-            return kept(self.cache, self.expected) or keep(self.cache, self._fetch, self._check)
+            return cached_file(self.cache, self.expected) or keep(self.cache, self._fetch, self._check)
 
     def remarks(self) -> List[str]:
         return []
@@ -155,7 +162,7 @@ class Download:
         if actual != self.expected:
             raise Refused(
                 "%s returned a file with sha256:%s, but binary.checksum is sha256:%s. Correct the checksum, or don't use this source."
-                % (shown(self.url), actual, self.expected)
+                % (redact_url(self.url), actual, self.expected)
             )
 
 
@@ -176,13 +183,13 @@ class Unchecked:
 
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()
-        path = kept(self.cache, sha256) or self._fetched()
+        path = cached_file(self.cache, sha256) or self._fetched()
         if path.name != sha256:
-            raise Refused("%s returned two different files in the same run: try again." % shown(self.url))
+            raise Refused("%s returned two different files in the same run: try again." % redact_url(self.url))
         return path
 
     def remarks(self) -> List[str]:
-        return ["%s was installed without a checksum. The received file has sha256:%s; set this checksum." % (shown(self.url), self.sha256())]
+        return ["%s was installed without a checksum. The received file has sha256:%s; set this checksum." % (redact_url(self.url), self.sha256())]
 
     def _fetched(self) -> pathlib.Path:
         return keep(self.cache, lambda stream: fetch(self.url, stream, self.open_url))
@@ -238,20 +245,20 @@ def fetch(url: str, stream: IO[bytes], open_url: Callable[..., Any]) -> None:
                 stream.write(chunk)
             length = int(response.headers.get("Content-Length") or stream.tell())
     except urllib.error.HTTPError as error:
-        raise Refused("%s answers %d %s: check the address." % (shown(url), error.code, error.reason)) from error
+        raise Refused("%s answers %d %s: check the address." % (redact_url(url), error.code, error.reason)) from error
     except urllib.error.URLError as error:
-        raise Refused("the controller can't fetch %s: %s." % (shown(url), _plain(error.reason))) from error
+        raise Refused("the controller can't fetch %s: %s." % (redact_url(url), _reason_text(error.reason))) from error
     except (OSError, ValueError, http.client.HTTPException) as error:
-        raise Refused("the controller can't fetch %s: %s." % (shown(url), _plain(error))) from error
+        raise Refused("the controller can't fetch %s: %s." % (redact_url(url), _reason_text(error))) from error
     if stream.tell() < length:
-        raise Refused("the download of %s ended after %d of %d bytes: try again." % (shown(url), stream.tell(), length))
+        raise Refused("the download of %s ended after %d of %d bytes: try again." % (redact_url(url), stream.tell(), length))
 
 
-def shown(url: str) -> str:
+def redact_url(url: str) -> str:
     """Remove login and query from a URL, because they may contain secrets."""
     parts = urllib.parse.urlsplit(url)
     return urllib.parse.urlunsplit((parts.scheme, parts.netloc.rpartition("@")[2], parts.path, "", ""))
 
 
-def _plain(reason: object) -> str:
+def _reason_text(reason: object) -> str:
     return str(getattr(reason, "strerror", None) or reason).rstrip(".")

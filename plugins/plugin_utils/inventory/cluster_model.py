@@ -58,7 +58,7 @@ class _Reader:
     def text(self, value: Any, name: str) -> str:
         if isinstance(value, (str, int, float)) and not isinstance(value, bool) and str(value).strip():
             return str(value).strip()
-        self._wrong(name, value, "a non-empty text")
+        self._add_type_finding(name, value, "a non-empty text")
         return ""
 
     def path(self, value: Any, name: str) -> str:
@@ -71,13 +71,13 @@ class _Reader:
     def number(self, value: Any, name: str) -> int:
         if not isinstance(value, bool) and re.match(r"^[0-9]+$", str(value).strip()):
             return int(str(value).strip())
-        self._wrong(name, value, "a whole number")
+        self._add_type_finding(name, value, "a whole number")
         return -1
 
     def port(self, value: Any, name: str) -> int:
         number = self.number(value, name)
         if number != -1 and not 1 <= number <= 65535:
-            self._wrong(name, value, "a port between 1 and 65535")
+            self._add_type_finding(name, value, "a port between 1 and 65535")
         return number
 
     def address(self, values: Vars, variable: str) -> str:
@@ -85,7 +85,7 @@ class _Reader:
         candidates = {variable: values.get(variable), "ansible_host": values.get("ansible_host"), "the inventory name": self._host}
         name, value = next((name, str(value).strip()) for name, value in candidates.items() if value is not None and str(value).strip())
         if is_malformed_ipv4(value):
-            self._wrong(name, value, "an IPv4 address")
+            self._add_type_finding(name, value, "an IPv4 address")
         return value
 
     def texts(self, value: Any, name: str) -> Tuple[str, ...]:
@@ -93,7 +93,7 @@ class _Reader:
         items = value.split(",") if isinstance(value, str) else value
         if isinstance(items, (list, tuple)):
             return tuple(self.text(item, name) for item in items)
-        self._wrong(name, value, "a list")
+        self._add_type_finding(name, value, "a list")
         return ()
 
     def table(self, value: Any, name: str) -> Dict[str, Any]:
@@ -114,11 +114,11 @@ class _Reader:
         self._findings += value_type((self._host,), "%s is %s, which is not a dictionary%s." % (name, kind, hint), name)
         return {}
 
-    def _wrong(self, name: str, value: Any, expected: str) -> None:
+    def _add_type_finding(self, name: str, value: Any, expected: str) -> None:
         self._findings += value_type((self._host,), "%s is %r, which is not %s." % (name, value, expected), name)
 
 
-class _Winner:
+class _EffectiveValue:
     """Determines the effective value of a key and the variable that sets it. The environment overrides the settings, which override the derived value."""
 
     def __init__(self, role: str, settings: Mapping[str, Any], environment: Mapping[str, Any], overrides: Dict[str, str]) -> None:
@@ -161,23 +161,23 @@ PROXIED_ETCD = "127.0.0.2"
 
 
 @dataclass(frozen=True)
-class _Way:
+class _MetaAddresses:
     """The addresses at which HoraeDB reaches HoraeMeta and its etcd."""
 
     meta_addr: str
     etcd_addrs: Sequence[str]
 
 
-def _meta_addresses(endpoint: str, proxy_port: int, members: Sequence[Member]) -> _Way:
+def _meta_addresses(endpoint: str, proxy_port: int, members: Sequence[Member]) -> _MetaAddresses:
     """Return the addresses for an endpoint setting. With a single member no proxy is used.
 
     HoraeDB distributes its etcd requests over all addresses. If a member's host is down, each request to it takes 5 s and
     shard locks expire: shards were lost and reopened for 90 s. The proxy only uses members that answer.
     """
     if endpoint == "proxy" and len(members) > 1:
-        return _Way("http://127.0.0.1:%d" % proxy_port, ["%s:%d" % (PROXIED_ETCD, proxy_port)])
+        return _MetaAddresses("http://127.0.0.1:%d" % proxy_port, ["%s:%d" % (PROXIED_ETCD, proxy_port)])
     direct = members[0].client_url if members else UNKNOWN
-    return _Way((direct if endpoint in ("proxy", "direct") else endpoint) or UNKNOWN, ["%s:%d" % (m.address, m.client_port) for m in members])
+    return _MetaAddresses((direct if endpoint in ("proxy", "direct") else endpoint) or UNKNOWN, ["%s:%d" % (m.address, m.client_port) for m in members])
 
 
 def _value_or_derived(value: Any, derived: Any) -> Any:
@@ -185,12 +185,12 @@ def _value_or_derived(value: Any, derived: Any) -> Any:
     return derived if value is None else value
 
 
-def _keeper(values: Vars) -> bool:
+def _has_keeper(values: Vars) -> bool:
     # Same conversion as the filter `bool`, which the role uses.
     return str(values.get("shard_keeper_enabled", False)).lower() in ("true", "yes", "on", "1")
 
 
-def _keys(daemon: str, read: _Reader, winner: _Winner, values: Vars, derived: Vars) -> Dict[str, Any]:
+def _keys(daemon: str, read: _Reader, winner: _EffectiveValue, values: Vars, derived: Vars) -> Dict[str, Any]:
     """Return the effective values in the fields of the model. `derived`: the values of variables that are null."""
     readers: Mapping[Kind, Callable[[Any, str], Any]] = {Kind.PORT: read.port, Kind.NUMBER: read.number, Kind.TEXT: read.text, Kind.PATH: read.path}
     rows, effective = values_of_keys(daemon), {}
@@ -214,7 +214,7 @@ def _directories(read: _Reader, values: Vars) -> Dict[str, str]:
 
 def _member(host: str, values: Vars, node_count: int, findings: List[Finding], overrides: Dict[str, str]) -> Member:
     read = _Reader(host, findings)
-    winner = _Winner(
+    winner = _EffectiveValue(
         "horaemeta",
         read.table(values.get("horaemeta_settings"), "horaemeta_settings"),
         read.table(values.get("horaemeta_environment"), "horaemeta_environment"),
@@ -236,7 +236,7 @@ def _member(host: str, values: Vars, node_count: int, findings: List[Finding], o
         client_url=client_url,
         peer_url=peer_url,
         directories=_directories(read, values),
-        keeper_port=read.port(values.get("shard_keeper_port"), "shard_keeper_port") if _keeper(values) else 0,
+        keeper_port=read.port(values.get("shard_keeper_port"), "shard_keeper_port") if _has_keeper(values) else 0,
         user=read.text(values.get("horaemeta_user"), "horaemeta_user"),
         # Preflight adds the values of the running daemons.
         former_http_port=0,
@@ -246,10 +246,10 @@ def _member(host: str, values: Vars, node_count: int, findings: List[Finding], o
     )
 
 
-def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _Way, findings: List[Finding], overrides: Dict[str, str]) -> Node:
+def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _MetaAddresses, findings: List[Finding], overrides: Dict[str, str]) -> Node:
     read = _Reader(host, findings)
     settings = read.table(values.get("horaedb_settings"), "horaedb_settings")
-    winner = _Winner("horaedb", settings, read.table(values.get("horaedb_environment"), "horaedb_environment"), overrides)
+    winner = _EffectiveValue("horaedb", settings, read.table(values.get("horaedb_environment"), "horaedb_environment"), overrides)
     address = read.address(values, "horaedb_address")
     data_dir = read.path(values.get("horaedb_data_dir"), "horaedb_data_dir")
 
@@ -305,7 +305,7 @@ def _common_value(variable: str, nodes: Mapping[str, Vars], findings: List[Findi
 
 
 @dataclass(frozen=True)
-class Built:
+class ClusterModel:
     """The model, and findings about unreadable values. `overrides`: host -> variable -> setting that overrides it."""
 
     topology: Topology
@@ -326,7 +326,7 @@ class Built:
         return " The value in force comes from %s." % by_value(pairs) if pairs else ""
 
 
-def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> Built:
+def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> ClusterModel:
     """Build the model from variables.
 
     Both mappings contain all variables of each inventory host, including the roles' defaults.
@@ -353,4 +353,4 @@ def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> Built:
         members=member_models,
         nodes=tuple(_node(host, values, member_models, addresses, findings, overrides[host]) for host, values in nodes.items()),
     )
-    return Built(topology, findings, overrides)
+    return ClusterModel(topology, findings, overrides)

@@ -82,7 +82,7 @@ class Variables:
 
     def names(self, host: str) -> frozenset[str]:
         """Return the names of all variables of a host."""
-        return frozenset(self._there(host))
+        return frozenset(self._variables_of(host))
 
     def group(self, role: str) -> str:
         """Return the name of the daemon's group in this inventory."""
@@ -99,7 +99,7 @@ class Variables:
 
     def of(self, host: str, default_values: Mapping[str, Any]) -> dict[str, Any]:
         """Return variables of one host. `default_values`: name -> default."""
-        host_vars = with_current_names(self._there(host))
+        host_vars = with_current_names(self._variables_of(host))
         templar = Templar(loader=self.loader, variables=host_vars)
         values = {}
         for name, default in default_values.items():
@@ -119,7 +119,7 @@ class Variables:
             default_values.update(defaults(role))
         return {host: self.of(host, default_values) for host in hosts}
 
-    def _there(self, host: str) -> Mapping[str, Any]:
+    def _variables_of(self, host: str) -> Mapping[str, Any]:
         if host == self._task_vars["inventory_hostname"]:
             return self._task_vars
         if host not in self._task_vars["groups"]["all"]:

@@ -40,7 +40,7 @@ def problems(read: Variables, members: Sequence[str], nodes: Sequence[str]) -> l
         defaults = {name: option.get("default") for name, option in options(role).items()}
         values = {host: read.of(host, defaults) for host in hosts if host in read.play_hosts}
         for name, option in options(role).items():
-            findings += judged(role, name, option, _evaluated(read, name, values))
+            findings += option_findings(role, name, option, _evaluated(read, name, values))
     play_hosts = [host for host in dict.fromkeys((*members, *nodes)) if host in read.play_hosts]
     findings += input_problems(read, play_hosts)
     for name, value in read.of(read.play_hosts[0], dict.fromkeys(NAMES_OF_NODES)).items():
@@ -52,7 +52,7 @@ def input_problems(read: Variables, hosts: Sequence[str], prefix: str = "") -> l
     """Check the inputs whose names begin with the prefix."""
     inputs = {name: option for name, option in INPUTS.items() if name.startswith(prefix)}
     values = {host: read.of(host, dict.fromkeys(inputs, _UNSET)) for host in hosts}
-    return [finding for name, option in inputs.items() for finding in judged("", name, option, _evaluated(read, name, values))]
+    return [finding for name, option in inputs.items() for finding in option_findings("", name, option, _evaluated(read, name, values))]
 
 
 @rule("value.host")
@@ -87,7 +87,7 @@ def value_missing(role: str, name: str, option: Mapping[str, Any], values: Mappi
         yield missing, "%s is not set." % name, "Set it: roles/%s/README.md describes it." % role
 
 
-def judged(role: str, name: str, option: Mapping[str, Any], values: Mapping[str, Any]) -> list[Finding]:
+def option_findings(role: str, name: str, option: Mapping[str, Any], values: Mapping[str, Any]) -> list[Finding]:
     findings = value_missing(role, name, option, values)
     # Other rules check and explain a role's remaining choices.
     option = {key: value for key, value in option.items() if key != "choices" or not role or name.endswith("_install_method")}

@@ -20,9 +20,9 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries
     FETCHING,
     FindNeedle,
     fetching_of,
+    hosts_by_binary,
     on_controller,
     os_errors_as_refused,
-    wanted,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import host_image, named, packages_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.program import (
@@ -31,7 +31,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.program 
     no_program,
     other_daemon,
 )
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Fetching, source_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_state import HostState
 
@@ -53,7 +53,7 @@ def problems(
     """Return the findings about unavailable and wrong binaries. Hosts without a state are skipped in the checks of architecture and glibc."""
     findings = []
     for role, hosts in (("horaemeta", members), ("horaedb", nodes)):
-        for text, users in wanted(read, role, hosts).items():
+        for text, users in hosts_by_binary(read, role, hosts).items():
             binary = json.loads(text)
             try:
                 with os_errors_as_refused():
@@ -82,7 +82,7 @@ def _incompatible_hosts(role: str, source_name: str, path: pathlib.Path, states:
         yield from refused_binary(role, hosts, Refused(reason))
 
 
-def _program(role: str, binary: Mapping[str, Any], find_needle: FindNeedle, fetching: Fetching) -> tuple[Optional[pathlib.Path], list[str]]:
+def _program(role: str, binary: Mapping[str, Any], find_needle: FindNeedle, fetching: DownloadSettings) -> tuple[Optional[pathlib.Path], list[str]]:
     """Return the binary and remarks about its source. An image that a host's engine pulls isn't downloaded here."""
     if binary["engine"] != "binary":
         packages_of(binary["engine"])

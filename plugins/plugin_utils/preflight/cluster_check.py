@@ -47,7 +47,7 @@ class Verdict:
     returned: Mapping[str, Any]
 
 
-def judge(topology: Topology, observed: Observation, states: Mapping[str, HostState], args: Mapping[str, Any], this_run: Run) -> Verdict:
+def check_cluster(topology: Topology, observed: Observation, states: Mapping[str, HostState], args: Mapping[str, Any], this_run: Run) -> Verdict:
     """Run all rules that need the running cluster. `args`: the options of the module topology_check."""
     returned: dict[str, Any] = {}
     all_findings = model_rules.findings(registry.RUNNING, topology, observed, states)
@@ -84,7 +84,7 @@ def judge(topology: Topology, observed: Observation, states: Mapping[str, HostSt
     # Without --limit, an unchecked host belongs to another play. The role preflight checks it next.
     unseen = [] if this_run.limited else [finding for finding in findings if finding.rule == live_rules.hosts_left_out.id]
     if args["deploy"]:
-        unseen += [finding for finding in live_rules.overtaken(findings, observed) if not set(finding.hosts) & set(args["seen_again"])]
+        unseen += [finding for finding in live_rules.outdated_findings(findings, observed) if not set(finding.hosts) & set(args["seen_again"])]
     return Verdict([finding for finding in findings if finding not in unseen], unseen, returned)
 
 
@@ -92,7 +92,7 @@ def facts(topology: Topology, observed: Observation, run_hosts: Sequence[str]) -
     """Return the facts about the running cluster that the module always returns, even if the topology is refused."""
     down = live_rules.down(topology, observed)
     return {
-        "lives": live_rules.lives(observed),
+        "lives": live_rules.is_running(observed),
         "leader": observed.leader,
         "hung": list(observed.hung),
         "down": down,

@@ -67,12 +67,12 @@ def blocked(results: Tested) -> Faults:
         sources = {source for host in hosts for source in targets[host, reason][1]}
         yield (
             hosts,
-            "no connection to TCP %s from %s: %s." % (_listed(ports), ", ".join(source for source in results if source in sources), reason),
+            "no connection to TCP %s from %s: %s." % (_port_list(ports), ", ".join(source for source in results if source in sources), reason),
             _REMEDIES.get(reason, _firewall_remedy(ports)),
         )
 
 
-def _listed(ports: Sequence[int]) -> str:
+def _port_list(ports: Sequence[int]) -> str:
     return ", ".join(map(str, ports))
 
 

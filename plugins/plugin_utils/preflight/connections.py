@@ -33,7 +33,7 @@ class Connection:
     variable: str
 
 
-def wanted(topology: Topology, host: str) -> list[Connection]:
+def required_connections(topology: Topology, host: str) -> list[Connection]:
     """Return every connection that this host opens.
 
     Proxies, shard keepers and this collection connect to all members and data nodes from any host, the host itself included.
@@ -57,7 +57,7 @@ def listen_command(python: str, topology: Topology, host: str, callers: Sequence
     """Report which ports of this host's daemons another program uses, and hold the free ones for the callers."""
     expected: dict[int, list[str]] = {}
     for caller in callers:
-        for connection in wanted(topology, caller):
+        for connection in required_connections(topology, caller):
             if connection.host == host:
                 expected.setdefault(connection.port, []).append(caller)
     return _command(python, host=host, ports=dict(_ports(topology, host)), callers=expected, seconds=LISTEN)
@@ -75,7 +75,7 @@ def connect_command(python: str, topology: Topology, host: str, held: Mapping[st
     """Connect from this host to all ports. held: the ports that listen_command holds, by host. listening: hosts on which every port must be open."""
     targets = [
         (connection.host, connection.address, connection.port, None if connection.host in listening else connection.port in held.get(connection.host, ()))
-        for connection in wanted(topology, host)
+        for connection in required_connections(topology, host)
     ]
     return _command(python, host=host, targets=targets, peers=_peers(topology, host))
 
@@ -86,12 +86,12 @@ def addresses_command(python: str, topology: Topology, host: str) -> str:
 
 
 def _peers(topology: Topology, host: str) -> list[str]:
-    return sorted({connection.address for connection in wanted(topology, host) if connection.host != host})
+    return sorted({connection.address for connection in required_connections(topology, host) if connection.host != host})
 
 
 def unreached(topology: Topology, host: str, reasons: Sequence[str]) -> list[dict[str, Any]]:
     """Return the failed connections, from the result of connect_command."""
-    return [dict(vars(connection), why=reason) for connection, reason in zip(wanted(topology, host), reasons) if reason]
+    return [dict(vars(connection), why=reason) for connection, reason in zip(required_connections(topology, host), reasons) if reason]
 
 
 def _command(python: str, **options: Any) -> str:

@@ -31,7 +31,7 @@ FIRST = ("h", "m", "s")
 REST = "_raw_params"
 
 
-def known() -> frozenset[str]:
+def known_variables() -> frozenset[str]:
     names = {*INPUTS, *RESULTS}
     for role in (*MEMBER_ROLES, *NODE_ROLES):
         names |= {*defaults(role), *options(role)}
@@ -70,7 +70,7 @@ def hidden_file(inventory: InventoryManager, names: Mapping[str, Collection[str]
 
 @rule("inventory.variable")
 def unknown_variable(names: Mapping[str, Collection[str]]) -> Faults:
-    valid_names = known()
+    valid_names = known_variables()
     hosts: dict[str, list[str]] = {}
     for host, variables in names.items():
         for name in variables:

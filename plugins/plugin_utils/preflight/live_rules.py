@@ -22,7 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import r
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.running_rules import States, runs_with
 
 
-def lives(observed: Observation) -> bool:
+def is_running(observed: Observation) -> bool:
     """Return whether there is a cluster to compare with: one with a leader that all healthy members agree on, or with a hung leader."""
     return observed.lives
 
@@ -136,12 +136,12 @@ def nodes_removed(topology: Topology, observed: Observation, _states: States) ->
 
 def _etcd_members(observed: Observation) -> Sequence[EtcdMember]:
     """Return the members of the running cluster. Members can only join one at a time, as learners, and not by a bootstrap configuration."""
-    return observed.etcd_members or () if lives(observed) else ()
+    return observed.etcd_members or () if is_running(observed) else ()
 
 
 @rule("live.member-added")
 def member_added(topology: Topology, observed: Observation, states: States) -> Faults:
-    if not lives(observed) or observed.etcd_members is None:
+    if not is_running(observed) or observed.etcd_members is None:
         return
     urls = {url for member in observed.etcd_members for url in member.peer_urls}
     for member in topology.members:
@@ -192,7 +192,7 @@ def member_identity(topology: Topology, observed: Observation, states: States) -
     for member_state in observed.members:
         if member_state.voting and member_state.etcd_leader:
             leaders.setdefault(member_state.etcd_leader, []).append(member_state.host)
-    if not lives(observed) and len(leaders) > 1:
+    if not is_running(observed) and len(leaders) > 1:
         yield (
             tuple(sorted(host for hosts in leaders.values() for host in hosts)),
             "they are %d clusters, each with a leader: %s. This happens when members return that were excluded from a restore."
@@ -235,7 +235,7 @@ def expected(findings: Sequence[Finding], topology: Topology, observed: Observat
 @rule("data.members-empty")
 def members_lost(topology: Topology, observed: Observation, states: States) -> Faults:
     """Refuse empty members if data nodes have data. An empty HoraeMeta would assign shards and table IDs from zero again, over the old files."""
-    if lives(observed):
+    if is_running(observed):
         return
     empty = _empty_members(topology, states)
     nodes_with_data = [n for n in topology.nodes if n.host in states and states[n.host].node_holds]
@@ -264,7 +264,7 @@ def hosts_left_out(topology: Topology, observed: Observation, states: States) ->
     """Refuse to create a cluster on a part of its hosts. New members wait for each other and finally exit with code 0."""
     members = [states[member.host] for member in topology.members if member.host in states]
     # Without states no host was checked. Members with data belong to a cluster that only has to be started.
-    if lives(observed) or not states or (members and all(state.member_holds for state in members)):
+    if is_running(observed) or not states or (members and all(state.member_holds for state in members)):
         return
     missing = tuple(host for host in topology.hosts if host not in states)
     if missing:
@@ -310,7 +310,7 @@ def down(topology: Topology, observed: Observation) -> List[str]:
     return [host for host in topology.hosts if host in {*members, *nodes, *downtimes}]
 
 
-def overtaken(findings: Sequence[Finding], observed: Observation) -> List[Finding]:
+def outdated_findings(findings: Sequence[Finding], observed: Observation) -> List[Finding]:
     """Return findings that may be outdated, because each host was checked before the cluster.
 
     An interrupted run may have started a member in the meantime, so its directory isn't empty any more.

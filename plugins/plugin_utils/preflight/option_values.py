@@ -57,10 +57,10 @@ def problems(name: str, option: Option, value: Any) -> Iterator[Problem]:
 
 
 def _is_not(name: str, option: Option, value: Any, expected: str) -> str:
-    return "%s is %s, which is not %s." % (name, _shown(option, value), expected)
+    return "%s is %s, which is not %s." % (name, _value_text(option, value), expected)
 
 
-def _shown(option: Option, value: Any) -> str:
+def _value_text(option: Option, value: Any) -> str:
     if option.get("no_log"):
         return "a secret (not shown)"
     if isinstance(value, (Mapping, list)):
@@ -94,7 +94,7 @@ def _text(name: str, option: Option, value: Any) -> Iterator[Problem]:
     if isinstance(value, (Mapping, list)):
         yield name, _is_not(name, option, value, "a text")
     elif not isinstance(value, str):
-        yield name, "%s is %s, which YAML doesn't read as a text: put the value into quotes." % (name, _shown(option, value))
+        yield name, "%s is %s, which YAML doesn't read as a text: put the value into quotes." % (name, _value_text(option, value))
     elif name not in _FREE_TEXTS:
         yield from _line(name, option, value)
 
@@ -163,7 +163,7 @@ def _dictionary(name: str, option: Option, value: Any) -> Iterator[Problem]:
 
 def _service_option(name: str, key: str, value: Any) -> Iterator[Problem]:
     if value is None or isinstance(value, (Mapping, list)):
-        yield name, "%s is %s, which is not the value of one line in a unit." % (name, "empty" if value is None else _shown({}, value))
+        yield name, "%s is %s, which is not the value of one line in a unit." % (name, "empty" if value is None else _value_text({}, value))
     elif _OCTAL.match(key) and not isinstance(value, str):
         yield name, "%s is %s, because YAML converts octal numbers: put the value into quotes." % (name, value)
 

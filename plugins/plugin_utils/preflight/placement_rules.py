@@ -32,7 +32,7 @@ SHARED = (
     *HOMES,
 )
 # The default users of the other services. The model doesn't contain them.
-BESIDE = {"meta_proxy": "horaedb-proxy", "shard_keeper": "horaedb-keeper"}
+SERVICE_USERS = {"meta_proxy": "horaedb-proxy", "shard_keeper": "horaedb-keeper"}
 # Everything below belongs to the system. Packages of the daemons may install files there.
 SYSTEM = ("/bin", "/boot", "/lib", "/lib64", "/sbin", "/usr")
 # Usual parent directory by kind of directory.
@@ -347,7 +347,7 @@ def foreign_places(topology: Topology, states: Mapping[str, HostState]) -> Fault
     logs: DefaultDict[Tuple[str, str], List[str]] = defaultdict(list)
     for claim in _every_claim(topology):
         if claim.kind == "log":
-            logs[claim.host, claim.path].append(users.get((claim.host, claim.daemon)) or BESIDE[claim.daemon])
+            logs[claim.host, claim.path].append(users.get((claim.host, claim.daemon)) or SERVICE_USERS[claim.daemon])
     for claim in filter(_is_daemon_owned, _every_claim(topology)):
         state, user = states.get(claim.host), users[claim.host, claim.daemon]
         if state is None or claim.path not in state.places:

@@ -222,9 +222,9 @@ def data_place(topology: Topology, _observed: Optional[Observation], states: Sta
     changed: Dict[Tuple[str, str, bool], List[str]] = {}
     for node in topology.nodes:
         runs = runs_with(states, node.host, "horaedb")
-        actual, configured = _describe_storage(*_stores(runs)), _describe_storage(*_wanted(node))
+        actual, configured = _describe_storage(*_stores(runs)), _describe_storage(*_configured_stores(node))
         if runs and actual != configured:
-            same_types = [kind for kind, _directory in _stores(runs)] == [kind for kind, _directory in _wanted(node)]
+            same_types = [kind for kind, _directory in _stores(runs)] == [kind for kind, _directory in _configured_stores(node)]
             changed.setdefault((actual, configured, same_types), []).append(node.host)
     for (actual, configured, same_types), hosts in changed.items():
         yield (
@@ -240,7 +240,7 @@ def _stores(runs: Mapping[str, str]) -> List[Tuple[str, str]]:
     return [(runs.get(table + ".type", ""), runs.get(table + ".data_dir", "")) for table in ("analytic.storage.object_store", "analytic.wal")]
 
 
-def _wanted(node: Node) -> List[Tuple[str, str]]:
+def _configured_stores(node: Node) -> List[Tuple[str, str]]:
     """Return the same values as _stores(), but from the inventory."""
     return [(node.store, node.store_dir), (node.wal, node.wal_dir)]
 
@@ -269,7 +269,7 @@ def moving(topology: Topology, states: States, hosts: Sequence[str]) -> List[Mov
     for node in topology.nodes:
         runs = runs_with(states, node.host, "horaedb") if node.host in hosts else {}
         store, wal = _stores(runs)
-        changed = ([store, wal], runs.get("user")) != (_wanted(node), node.user) or bool(node.former_name)
+        changed = ([store, wal], runs.get("user")) != (_configured_stores(node), node.user) or bool(node.former_name)
         if runs and changed and (store[0], wal[0]) == (node.store, node.wal):
             moves.append(Moving(node.host, "horaedb", _changed_directories((store[1], node.store_dir), (wal[1], node.wal_dir))))
     return moves

@@ -16,7 +16,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, Rule, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import Built
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import ClusterModel
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config, horaemeta_config, settings_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import check as schema_check
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import keys, rules
@@ -53,14 +53,14 @@ _FIXED: Mapping[str, Mapping[str, object]] = {
 }
 
 
-def problems(built: Built, members: Mapping[str, Vars], nodes: Mapping[str, Vars], findings: Sequence[Finding]) -> list[Finding]:
+def problems(built: ClusterModel, members: Mapping[str, Vars], nodes: Mapping[str, Vars], findings: Sequence[Finding]) -> list[Finding]:
     """Return the findings of all hosts. `findings`: the findings of the model's rules. Variables that they name aren't reported again."""
     hosts_by_problem: dict[tuple[Rule, str, str], list[str]] = {}
     for daemon, hosts in (("horaemeta", members), ("horaedb", nodes)):
         for host, values in hosts.items():
-            messages = [_plain(finding.what + " " + finding.change) for finding in findings if host in finding.hosts or not finding.hosts]
+            messages = [_normalized(finding.what + " " + finding.change) for finding in findings if host in finding.hosts or not finding.hosts]
             for problem_rule, message, change, variable in _host_problems(daemon, built.topology, host, values, bool(built.unreadable)):
-                if not any(_names(text, variable) for text in messages):
+                if not any(_mentions(text, variable) for text in messages):
                     hosts_by_problem.setdefault((problem_rule, message, change), []).append(host)
     return [finding for (problem_rule, message, change), hosts in hosts_by_problem.items() for finding in problem_rule((hosts, message, change))]
 
@@ -129,10 +129,10 @@ def _change(problem: SettingProblem, variable: str) -> str:
     return ("%s %s %s." % (problem.remedy, "Set" if problem.kind == schema_check.MISSING else "Correct", variable)).strip()
 
 
-def _plain(text: str) -> str:
+def _normalized(text: str) -> str:
     """Use one notation for keys below a variable."""
     return re.sub(r"\['([^']+)'\]", r".\1", text)
 
 
-def _names(text: str, variable: str) -> bool:
-    return re.search(r"(?<![\w.])%s(?![\w\[-]|\.\w)" % re.escape(_plain(variable)), text) is not None
+def _mentions(text: str, variable: str) -> bool:
+    return re.search(r"(?<![\w.])%s(?![\w\[-]|\.\w)" % re.escape(_normalized(variable)), text) is not None

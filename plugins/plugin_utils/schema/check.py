@@ -109,20 +109,20 @@ class Check:
                 yield SettingProblem(variant_path, MISSING, message, "Use one of %s." % ", ".join(table.variants))
                 return
             if not isinstance(chosen, str) or chosen not in table.variants:
-                yield from self._known(keys[table.variant], chosen, variant_path)
+                yield from self._check_known_key(keys[table.variant], chosen, variant_path)
                 return
             yield from self._built(table.variants[chosen], chosen, variant_path)
             keys = {**keys, **table.variants[chosen].keys}
         for name, value in tree.items():
             if name in keys:
-                yield from self._known(keys[name], value, (*path, name))
+                yield from self._check_known_key(keys[name], value, (*path, name))
             elif not table.open:
                 yield self._unknown(table, keys, name, tree, path)
         for name, node in keys.items():
             if name not in tree:
                 yield from self._absent(node, table, (*path, name))
 
-    def _known(self, node: Node, value: Any, path: Path) -> Iterator[SettingProblem]:
+    def _check_known_key(self, node: Node, value: Any, path: Path) -> Iterator[SettingProblem]:
         if node.since and number(self._version) < number(node.since):
             yield SettingProblem(
                 path,
@@ -144,7 +144,7 @@ class Check:
             yield SettingProblem(
                 path,
                 VALUE,
-                "%s is %s, which is not %s." % (dotted(path), values.shown(key, value), values.wanted(key)),
+                "%s is %s, which is not %s." % (dotted(path), values.shown(key, value), values.describe_type(key)),
                 values.hint(key, value),
             )
         elif key.unused and value != key.default:
@@ -170,7 +170,7 @@ class Check:
             return
         elif node.required or table.complete:
             reason = "; the table %s needs all of its keys" % dotted(path[:-1]) if table.complete else ""
-            hint = "Its value is %s." % values.wanted(node) if isinstance(node, Key) else ""
+            hint = "Its value is %s." % values.describe_type(node) if isinstance(node, Key) else ""
             yield SettingProblem(path, MISSING, "%s is missing%s." % (dotted(path), reason), hint)
 
     def _built(self, variant: Table, name: str, path: Path) -> Iterator[SettingProblem]:
@@ -203,9 +203,9 @@ class Check:
                 "%s belongs to %s %s, and %s is %s." % (full_path, table.variant, " and ".join(others), table.variant, tree[table.variant]),
                 REMOVE,
             )
-        return SettingProblem((*path, name), UNKNOWN, message, self._meant(keys, name, path))
+        return SettingProblem((*path, name), UNKNOWN, message, self._suggestion(keys, name, path))
 
-    def _meant(self, keys: Mapping[str, Node], name: str, path: Path) -> str:
+    def _suggestion(self, keys: Mapping[str, Node], name: str, path: Path) -> str:
         """Suggest a valid key: a similar name in this table, or the same name in another one."""
         close_matches, loose_matches = (difflib.get_close_matches(name.lower(), keys, 1, cutoff) for cutoff in (0.75, 0.6))
         elsewhere = [other for other in self.schema.paths if other.rpartition(".")[2] == name]
@@ -224,12 +224,12 @@ def _differs(table: Table, value: Any) -> bool:
         return True
     for name, inner in value.items():
         node = table.keys.get(name)
-        if isinstance(node, Table) and _differs(node, inner) or isinstance(node, Key) and not _same(node, inner):
+        if isinstance(node, Table) and _differs(node, inner) or isinstance(node, Key) and not _is_default(node, inner):
             return True
     return False
 
 
-def _same(key: Key, value: Any) -> bool:
+def _is_default(key: Key, value: Any) -> bool:
     """Return whether the value is the default, possibly in another spelling: 10m for 600s."""
     if value == key.default:
         return True
@@ -290,5 +290,5 @@ def _environment_value(schema: Schema, name: str, key: Key, value: Any) -> Itera
         path = schema.overrides[name][0] if name in schema.overrides else ""
         override_note = ", which overrides %s in the file," % path if path else ""
         yield SettingProblem(
-            (name,), VALUE, "%s%s is %s, which is not %s." % (name, override_note, values.shown(key, text), values.wanted(key))
+            (name,), VALUE, "%s%s is %s, which is not %s." % (name, override_note, values.shown(key, text), values.describe_type(key))
         )

@@ -75,7 +75,7 @@ _TEXTS: dict[str, tuple[Callable[[str], bool], str]] = {
 }
 
 
-def wanted(key: Key) -> str:
+def describe_type(key: Key) -> str:
     """Describe the values that the key accepts."""
     if key.type in _TEXTS:
         return "a text of one or more characters" if key.filled and key.type == "text" else _TEXTS[key.type][1]
@@ -115,14 +115,14 @@ def fits(key: Key, value: Any) -> bool:
         "choice": lambda candidate: isinstance(candidate, str) and (candidate.lower() if key.any_case else candidate) in key.choices,
         "size": lambda candidate: _can_parse(size, candidate),
         "float": lambda candidate: (_is_int(candidate) or isinstance(candidate, float)) and low <= candidate <= high,
-        "texts": lambda candidate: _all(candidate, lambda item: isinstance(item, str) and bool(item.strip())) and (bool(candidate) or not key.filled),
-        "u32s": lambda candidate: _all(candidate, lambda item: _is_int(item) and 0 <= item <= _MOST["u32"]),
+        "texts": lambda candidate: _is_list_of(candidate, lambda item: isinstance(item, str) and bool(item.strip())) and (bool(candidate) or not key.filled),
+        "u32s": lambda candidate: _is_list_of(candidate, lambda item: _is_int(item) and 0 <= item <= _MOST["u32"]),
     }
     check = checks.get(key.type)
     return _is_int(value) and low <= value <= high if check is None else check(value)
 
 
-def _all(value: Any, fitting: Callable[[Any], bool]) -> bool:
+def _is_list_of(value: Any, fitting: Callable[[Any], bool]) -> bool:
     return isinstance(value, list) and all(fitting(item) for item in value)
 
 

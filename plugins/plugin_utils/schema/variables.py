@@ -178,7 +178,7 @@ TABLE: Mapping[str, Sequence[Union[Variable, Derived]]] = {
     ),
 }
 # The other services. Only their own host uses them, so all of their variables roll. A preflight rule refuses a new directory for the keeper's records.
-BESIDE = ("meta_proxy", "shard_keeper")
+OTHER_SERVICES = ("meta_proxy", "shard_keeper")
 # Keys that the collection adds to a table that an operator's variable defines.
 ADDED = {"analytic.wal.data_dir": "horaedb_data_dir", "analytic.storage.object_store.data_dir": "horaedb_data_dir"}
 

@@ -21,7 +21,7 @@ from typing import Any, Dict, List, Mapping, Optional, Sequence, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image, inspect, plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Looking, Ran, Stat
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult, HostReader, Stat
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MANIFEST, MARK, Desired, Layout
 
 # Each line has a keyword and its values. The path is last, because it may contain spaces.
@@ -45,7 +45,7 @@ echo over
 """
 
 
-class NotSeen(Failure):
+class NotInspected(Failure):
     """The shell command didn't read a required item, so the module has to run."""
 
     kind = "daemon.not_seen"
@@ -72,19 +72,19 @@ def script(desired: Desired, provides: Sequence[str] = ()) -> str:
         "service": shlex.quote(layout.service),
         "properties": inspect.PROPERTIES,
         "mark": MARK,
-        "image": quote_all(image.question(desired.image)) + " >/dev/null 2>&1 && echo image" if desired.image else "",
+        "image": quote_all(image.inspect_command(desired.image)) + " >/dev/null 2>&1 && echo image" if desired.image else "",
     }
 
 
 def unchanged(desired: Desired, options: Mapping[str, Any], output: str) -> Optional[Dict[str, Any]]:
     """Return the module's result if the script's output shows no difference, else None."""
     try:
-        host = _Seen(desired, output)
-        state = inspect.found(host, desired)
+        host = _InspectedHost(desired, output)
+        state = inspect.read_facts(host, desired)
         steps = plan.plan(desired, state, options["state"], options["force"], options["keep"])
         missing = [package for package in options["packages"] if host.stat(package["provides"]) is None]
         return None if steps or missing else service_run.outcome(host, desired, state, steps)
-    except (NotSeen, ValueError, LookupError):
+    except (NotInspected, ValueError, LookupError):
         return None
 
 
@@ -94,7 +94,7 @@ def room_on_a_new_host(output: str) -> int:
     return int(rooms[0][0]) * int(rooms[0][1]) if rooms else 0
 
 
-class _Seen(Looking):
+class _InspectedHost(HostReader):
     """The host as described by the script's output. It can't be changed."""
 
     def __init__(self, desired: Desired, output: str) -> None:
@@ -104,7 +104,7 @@ class _Seen(Looking):
             raise ValueError(output[-200:])
         if "busy" in lines:
             # The lock of a run whose controller died. The module waits for it.
-            raise NotSeen(desired.layout.lock)
+            raise NotInspected(desired.layout.lock)
         sections: Dict[str, List[str]] = {}
         for line in lines:
             keyword, _blank, rest = line.partition(" ")
@@ -119,7 +119,7 @@ class _Seen(Looking):
         self._gids = {group: gid for gid, group in (line.split(" ", 1) for line in sections.get("group", ()))}
         self._shown = "\n".join(sections.get("show", ()))
         # The module handles a missing image or an engine that doesn't answer.
-        self._image = image.question(desired.image) if desired.image and "image" in sections else []
+        self._image = image.inspect_command(desired.image) if desired.image and "image" in sections else []
         self._generation = "".join("%s=%s\0" % (MARK, line) for line in sections.get("generation", ()))
         contents = [*desired.texts.values(), *(file.content.encode() for file in desired.outside)]
         self._contents = {hashlib.sha256(content).hexdigest(): content for content in contents}
@@ -130,21 +130,21 @@ class _Seen(Looking):
         if path in self._digests:
             content = self._contents.get(self._digests[path])
             if content is None:
-                raise NotSeen(path)
+                raise NotInspected(path)
             return content
         # Only this file may be missing.
         if path in self._texts or path == self._layout.distrusted:
             return self._texts.get(path)
-        raise NotSeen(path)
+        raise NotInspected(path)
 
     def stat(self, path: str) -> Optional[Stat]:
         if path not in self._stats:
-            raise NotSeen(path)
+            raise NotInspected(path)
         return self._stats[path]
 
     def names(self, path: str) -> List[str]:
         if path not in (self._layout.generations, self._directory):
-            raise NotSeen(path)
+            raise NotInspected(path)
         return sorted(posixpath.basename(entry) for entry in self._stats if posixpath.dirname(entry) == path)
 
     def target(self, path: str) -> Optional[str]:
@@ -153,15 +153,15 @@ class _Seen(Looking):
     def gid(self, group: str) -> Optional[int]:
         return int(self._gids[group])
 
-    def run(self, argv: Sequence[str], limit: float = 0) -> Ran:
+    def run(self, argv: Sequence[str], limit: float = 0) -> CommandResult:
         if self._image and list(argv) == self._image:
-            return Ran(0, "", "")
+            return CommandResult(0, "", "")
         if list(argv[:2]) != ["systemctl", "show"]:
-            raise NotSeen("%s, in %g s" % (" ".join(argv), limit))
-        return Ran(0, self._shown, "")
+            raise NotInspected("%s, in %g s" % (" ".join(argv), limit))
+        return CommandResult(0, self._shown, "")
 
     def digest(self, path: str) -> str:
-        raise NotSeen(path)
+        raise NotInspected(path)
 
 
 def _stat(line: str) -> Tuple[str, Stat]:

@@ -19,7 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtimes
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import HostLook
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import HostStatus
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.site_plan import SiteChange
 
 # Increases if a field is removed or changes its meaning. New fields don't change it.
@@ -66,7 +66,7 @@ class StatusFinding:
 def document(
     topology: Topology,
     info: Mapping[str, Any],
-    host_states: Mapping[str, Optional[HostLook]],
+    host_states: Mapping[str, Optional[HostStatus]],
     now: datetime,
     drift: Optional[Sequence[SiteChange]] = None,
     open_ports: Sequence[StatusFinding] = (),
@@ -109,7 +109,7 @@ def document(
 
 
 def _member(
-    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]
+    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostStatus]], host: str, overview: Mapping[str, Any]
 ) -> dict[str, Any]:
     state, leader = observation.member(host), observation.member(observation.leader or "")
     applied = state.applied if state else None
@@ -128,7 +128,7 @@ def _member(
 
 
 def _node(
-    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostLook]], host: str, overview: Mapping[str, Any]
+    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostStatus]], host: str, overview: Mapping[str, Any]
 ) -> dict[str, Any]:
     record = observation.cluster.record if observation.cluster else None
     node = topology.node(host)
@@ -142,13 +142,13 @@ def _node(
     }
 
 
-def _service(host_states: Mapping[str, Optional[HostLook]], host: str, unit: str) -> Optional[dict[str, Any]]:
+def _service(host_states: Mapping[str, Optional[HostStatus]], host: str, unit: str) -> Optional[dict[str, Any]]:
     host_state = host_states.get(host)
     service = host_state.services.get(unit) if host_state else None
     return asdict(service) if service else None
 
 
-def _disk(host_states: Mapping[str, Optional[HostLook]], host: str, path: str) -> Optional[dict[str, Any]]:
+def _disk(host_states: Mapping[str, Optional[HostStatus]], host: str, path: str) -> Optional[dict[str, Any]]:
     host_state = host_states.get(host)
     disk = host_state.disks.get(os.path.normpath(path)) if host_state else None
     return asdict(disk) if disk else None
@@ -160,7 +160,7 @@ def _away(topology: Topology, observation: Observation) -> Downtimes:
     return {host: downtime for host, downtime in sorted(recorded.items()) if topology.static or topology.node(host)}
 
 
-def _problems(topology: Topology, observation: Observation, downtimes: Downtimes, host_states: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
+def _problems(topology: Topology, observation: Observation, downtimes: Downtimes, host_states: Mapping[str, Optional[HostStatus]]) -> Iterator[StatusFinding]:
     # A node in a planned downtime isn't a problem. Shards that no node serves are reported separately.
     expected = [checks.node_problem(topology, observation, host) for host in downtimes]
     for problem in checks.problems(topology, observation):
@@ -168,7 +168,7 @@ def _problems(topology: Topology, observation: Observation, downtimes: Downtimes
             yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observation, problem, host_states), problem.kind)
 
 
-def _remedy(topology: Topology, observation: Observation, problem: checks.Problem, host_states: Mapping[str, Optional[HostLook]]) -> str:
+def _remedy(topology: Topology, observation: Observation, problem: checks.Problem, host_states: Mapping[str, Optional[HostStatus]]) -> str:
     if problem.kind == checks.SHARD and observation.silent_nodes:
         return "This is normal for a few seconds after an election. Start the data nodes that don't answer, and check again."
     if problem.kind == checks.SILENT and problem.host is None:
@@ -218,7 +218,7 @@ def _moves(topology: Topology, observation: Observation, frozen: bool) -> Iterat
         yield StatusFinding(WARNING, host, message, "Run horaedb.cluster.site, which restarts it.", "gave-shards")
 
 
-def _hosts(host_states: Mapping[str, Optional[HostLook]]) -> Iterator[StatusFinding]:
+def _hosts(host_states: Mapping[str, Optional[HostStatus]]) -> Iterator[StatusFinding]:
     for host, host_state in host_states.items():
         if host_state is None:
             message = "the command that reads its services and disks didn't run"
@@ -252,7 +252,7 @@ def _drift_findings(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
 
 
 def _snapshot_findings(
-    snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: Mapping[str, Optional[HostLook]], now: datetime
+    snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: Mapping[str, Optional[HostStatus]], now: datetime
 ) -> Iterator[StatusFinding]:
     remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups."
     if snapshot is None and not has_leader:
@@ -269,7 +269,7 @@ def _snapshot_findings(
         )
 
 
-def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: Mapping[str, Optional[HostLook]]) -> str:
+def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: Mapping[str, Optional[HostStatus]]) -> str:
     """Return the snapshot directory of the recorded member, if no member has a snapshot from that time. Empty otherwise."""
     earliest = (journal.time_of(snapshot["at"]) - SNAPSHOT_DURATION).strftime("%Y%m%dT%H%M%SZ")
     recorded = host_states.get(snapshot["host"])

@@ -27,7 +27,7 @@ class HostAnswers:
     """
 
     in_use: Topology
-    looks: Mapping[str, Optional[host_look.HostLook]]
+    looks: Mapping[str, Optional[host_look.HostStatus]]
     drift: Optional[Sequence[site_plan.SiteChange]]
     open_ports: Sequence[StatusFinding]
 

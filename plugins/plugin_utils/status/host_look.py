@@ -76,7 +76,7 @@ class Disk:
 
 
 @dataclass(frozen=True)
-class HostLook:
+class HostStatus:
     """The state of a host. services: by unit, without missing ones. disks: by requested directory.
 
     snapshots: the names of the metadata snapshots in snapshot_dir, which is empty if it wasn't read.
@@ -111,7 +111,7 @@ def command(topology: Topology, host: str, snapshot_dir: str = "") -> str:
     return script + _SNAPSHOTS % {"folder": shlex.quote(snapshot_dir)} if snapshot_dir and topology.member(host) else script
 
 
-def parse(stdout: str) -> HostLook:
+def parse(stdout: str) -> HostStatus:
     """Parse the script's output. Missing and unreadable items are omitted."""
     lines = [line.strip() for line in stdout.splitlines()]
     uptime = _number(lines[0].split(".")[0]) if lines else None
@@ -140,7 +140,7 @@ def parse(stdout: str) -> HostLook:
         for block in blocks
         if (unit := block.get("Id", "").removesuffix(".service")) and block.get("LoadState") != "not-found"
     }
-    return HostLook(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)))
+    return HostStatus(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)))
 
 
 def _service(block: Mapping[str, str], uptime: Optional[int], version: Optional[str]) -> ServiceState:

@@ -51,7 +51,7 @@ done"""
 
 
 @dataclass(frozen=True)
-class DiskSeen:
+class DiskSurvey:
     """A disk. write_ms: duration of a small synchronous write; None if the write failed.
 
     place: real path of the directory or its nearest existing parent, and the mount point. options: mount options.
@@ -78,7 +78,7 @@ class HostSurvey:
     available_bytes: int
     swap_bytes: int
     huge_pages: str
-    disks: Mapping[str, DiskSeen] = field(default_factory=dict)
+    disks: Mapping[str, DiskSurvey] = field(default_factory=dict)
     open_files: int = FILES
     name: str = ""
     machine: str = ""
@@ -97,7 +97,7 @@ def parse(stdout: str) -> HostSurvey:
         name, _equals, value = line.strip().partition("=")
         if name == "disk":
             path, kind, total, free, seconds = (*value.rsplit(" ", 4), "")[:5]
-            disks[path] = DiskSeen(kind, int(total) * 1024, int(free) * 1024, _ms_per_write(seconds), values.pop("place", ""), values.pop("mounted", ""))
+            disks[path] = DiskSurvey(kind, int(total) * 1024, int(free) * 1024, _ms_per_write(seconds), values.pop("place", ""), values.pop("mounted", ""))
         else:
             values[name] = value
     if not {"sent", "clock"} <= set(values):
@@ -169,7 +169,7 @@ def _clone_findings(surveys: Mapping[str, HostSurvey]) -> Iterator[StatusFinding
             yield StatusFinding(WARNING, host, message, "rm /etc/machine-id; systemd-machine-id-setup; reboot")
 
 
-def _disk(host: str, path: str, disk: DiskSeen) -> Iterator[StatusFinding]:
+def _disk(host: str, path: str, disk: DiskSurvey) -> Iterator[StatusFinding]:
     # The test ran as root, who may use reserved space that the daemons' users can't.
     if disk.write_ms is None or disk.free_bytes < min(disk.total_bytes, WRITES * BYTES):
         yield StatusFinding(ERROR, host, "%s isn't writable" % path, "Free some space, or mount it with write access.")

@@ -16,10 +16,10 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document im
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_survey import HostSurvey
 
 # Inventory host -> result of connection_check on that host.
-Tried = Mapping[str, Mapping[str, Any]]
+ConnectionResults = Mapping[str, Mapping[str, Any]]
 
 
-def findings(surveys: Mapping[str, HostSurvey], connections: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[StatusFinding]:
+def findings(surveys: Mapping[str, HostSurvey], connections: ConnectionResults, open_ports: Sequence[StatusFinding] = ()) -> list[StatusFinding]:
     """Return the findings, errors first. Equal findings of several hosts are combined, and `host` names all of them."""
     hosts: dict[tuple[str, str, str], list[str]] = {}
     for finding in host_survey.findings(surveys):
@@ -32,7 +32,7 @@ def findings(surveys: Mapping[str, HostSurvey], connections: Tried, open_ports: 
     return sorted([*problems, *open_ports], key=lambda finding: finding.severity != ERROR)
 
 
-def lines(surveys: Mapping[str, HostSurvey], connections: Tried, open_ports: Sequence[StatusFinding] = ()) -> list[str]:
+def lines(surveys: Mapping[str, HostSurvey], connections: ConnectionResults, open_ports: Sequence[StatusFinding] = ()) -> list[str]:
     head = ("host", "clock", "memory", "available", "swap", "directory", "which is", "free", "one write")
     rows = [head, *(row for item in surveys.items() for row in _host(*item))]
     problems = findings(surveys, connections, open_ports)
@@ -49,7 +49,7 @@ def _host(host: str, survey: HostSurvey) -> Iterator[Sequence[str]]:
         yield (*((host, *cells) if number == 0 else ("",) * 5), path, disk.place, table.size(disk.free_bytes), write)
 
 
-def _matrix(connections: Tried) -> Iterator[Sequence[str]]:
+def _matrix(connections: ConnectionResults) -> Iterator[Sequence[str]]:
     """Yield the connections as a matrix, from the rows to the columns: the number of failures, or a dot if all connections work."""
     yield ("from \\ to", *connections)
     for host, results in connections.items():

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 # Inventory host -> daemon -> result in check mode.
-Foreseen = Mapping[str, Mapping[str, Mapping[str, Any]]]
+CheckResults = Mapping[str, Mapping[str, Mapping[str, Any]]]
 # Registered result -> its change in the plan.
 OTHER_STEPS = {"access_firewall": "change the firewall rules", "access_selinux": "change the settings of SELinux", "meta_proxy_https": "change the HTTPS proxy"}
 
@@ -26,7 +26,7 @@ class SiteChange:
     known: bool = True
 
 
-def changes(results: Foreseen) -> list[SiteChange]:
+def changes(results: CheckResults) -> list[SiteChange]:
     planned = []
     for host, daemons in results.items():
         for daemon, result in daemons.items():
@@ -41,7 +41,7 @@ def is_pending(result: Mapping[str, Any]) -> bool:
     return bool(result.get("changed") or result.get("has_former_rules"))
 
 
-def lines(results: Foreseen, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int], others: Mapping[str, list[str]]) -> list[str]:
+def lines(results: CheckResults, members: Sequence[str], nodes: Sequence[str], lost: Sequence[int], others: Mapping[str, list[str]]) -> list[str]:
     """Return the plan as text. members, nodes: hosts to restart, in this order. lost: forgotten shards. others: the hosts of OTHER_STEPS."""
     hosts = {step: step_hosts for step, step_hosts in others.items() if step_hosts}
     for change in changes(results):

@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberSeen, NodeSeen, Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberStatus, NodeStatus, Observation
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # Directories that never exist, and a directory that has files on every machine with Debian packages.
@@ -427,7 +427,7 @@ def test_a_pending_user_or_directory_change_does_not_block_a_repair(play: Play, 
     base_state = {"uid": 0, "architecture": "", "machine": "", "boot": "", "systemd": 252, "python": [3, 11], "member_holds": True, "node_holds": True}
     runs = {"horaedb": {"user": "tsdb", "analytic.wal.type": "Local", "analytic.wal.data_dir": "/srv/horaedb"}}
     states = {"m1": {**base_state, "host": "m1", "runs": {}}, "d1": {**base_state, "host": "d1", "runs": runs}}
-    acquired = {"observation": Observation((MemberSeen("m1"),), (NodeSeen("d1"),)).to_dict(), "operation": None}
+    acquired = {"observation": Observation((MemberStatus("m1"),), (NodeStatus("d1"),)).to_dict(), "operation": None}
     run = play(PAIR, [{"hosts": "all", "tasks": [check(live=True, acquired_lock=acquired, states=states, repair=repair)]}])
     if repair:
         assert run.code == 0, run.text
@@ -441,7 +441,7 @@ def test_a_move_may_change_the_directory_but_not_the_storage_type(play: Play, ki
     runs = {"user": "tsdb", "analytic.wal.type": "Local", "analytic.wal.data_dir": "/srv/a"}
     runs.update({"analytic.storage.object_store.type": kind, "analytic.storage.object_store.data_dir": "/srv/a"})
     states = {"m1": {**base_state, "host": "m1", "runs": {}}, "d1": {**base_state, "host": "d1", "runs": {"horaedb": runs}}}
-    acquired = {"observation": Observation((MemberSeen("m1"),), (NodeSeen("d1"),)).to_dict(), "operation": None}
+    acquired = {"observation": Observation((MemberStatus("m1"),), (NodeStatus("d1"),)).to_dict(), "operation": None}
     run = play(PAIR, [{"hosts": "all", "tasks": [check(live=True, acquired_lock=acquired, states=states, moved=["m1", "d1"])]}])
     assert (run.code == 0) == moves, run.text
     if not moves:

@@ -79,7 +79,7 @@ def test_two_dead_runs_are_taken_over_one_after_the_other(this: Operation) -> No
     assert len(answer["warnings"]) == 2
 
 
-def living(world: World) -> dict[str, Any]:
+def running_inventory(world: World) -> dict[str, Any]:
     """Return an inventory for this machine, and adjust the fake cluster to match it."""
     member, node = world.members["meta1"], world.nodes["db1"]
     here = {"ansible_host": HERE, "horaemeta_binary": "/usr/bin/python3", "horaedb_binary": "/usr/bin/python3"}
@@ -112,7 +112,7 @@ def world(make_world: Callable[..., World], tmp_path: pathlib.Path) -> Iterator[
 def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: World, tmp_path: pathlib.Path) -> None:
     """The second run also has to take over the lock that the first run left behind."""
     plays = [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}]
-    groups, play = living(world), Play(tmp_path)
+    groups, play = running_inventory(world), Play(tmp_path)
     passed = play(groups, plays)
     assert passed.code == 0 and "changed=1" not in passed.text, passed.text
     holder = operation_lock.EtcdLock(world.topology, 2).holder()
@@ -128,7 +128,7 @@ def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: Worl
 @needs_root
 def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: World, tmp_path: pathlib.Path) -> None:
     """They use the guard role, the `operation` option of topology_check, the operation role's old task files and the text of cluster_info."""
-    groups, play = living(world), Play(tmp_path)
+    groups, play = running_inventory(world), Play(tmp_path)
     checked = {"horaedb.cluster.topology_check": {"operation": True}, "register": "checked"}
     read = {"horaedb.cluster.cluster_info": {"topology": "{{ checked.topology }}"}, "register": "read"}
     begun = {"ansible.builtin.assert": {"that": ["checked.operation.id == preflight_result.operation.id", "read.lines | length > 0"]}}
@@ -145,7 +145,7 @@ def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: W
 @needs_root
 def test_the_lock_is_released_if_rereading_the_inventory_fails(world: World, tmp_path: pathlib.Path) -> None:
     """The lookup succeeds before the lock is acquired and fails afterwards."""
-    acquired, groups = tmp_path / "acquired", living(world)
+    acquired, groups = tmp_path / "acquired", running_inventory(world)
     world.before_answer = lambda _call: acquired.touch()
     groups["horaedb"]["hosts"]["d1"]["horaedb_mysql_port"] = "{{ lookup('ansible.builtin.pipe', 'test ! -e %s && echo 3307') | int }}" % acquired
     refused = Play(tmp_path)(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}])
@@ -158,7 +158,7 @@ def test_the_lock_is_released_if_rereading_the_inventory_fails(world: World, tmp
 def test_success_and_failure_both_release_the_lock_and_are_journaled(world: World, tmp_path: pathlib.Path, fails: bool) -> None:
     work = [included("operation", "renew_lock", operation_step="restart d1"), {"ansible.builtin.fail": {"msg": "the disk is full"}, "when": fails}]
     block = {"block": [*work, included("operation", "release_lock")], "rescue": [included("operation", "fail")]}
-    run = Play(tmp_path)(living(world), [{"hosts": "all", "tasks": [PREFLIGHT, block]}])
+    run = Play(tmp_path)(running_inventory(world), [{"hosts": "all", "tasks": [PREFLIGHT, block]}])
     [entry] = journal.Journal(world.topology).entries()
     assert {step.name for step in entry.steps} == {"restart d1"}
     assert operation_lock.EtcdLock(world.topology, 2).holder() is None

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any, Dict, List, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran, Stat, TargetHost
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult, Stat, TargetHost
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, generation_of
 
 GROUPS = {"root": 0, "tiny": 600}
@@ -67,7 +67,7 @@ class FakeHost(TargetHost):
         self.kill_at: Optional[int] = None
         self.fail_at: Optional[int] = None
         self.dead = False
-        self.answers: Dict[str, Ran] = {}
+        self.answers: Dict[str, CommandResult] = {}
         self.commands: List[List[str]] = []
         for folder in ("etc/systemd/system", "etc/tiny.d", "opt", "tmp"):
             (base / folder).mkdir(parents=True)
@@ -164,10 +164,10 @@ class FakeHost(TargetHost):
 
     # Programs
 
-    def run(self, argv: Sequence[str], limit: float = 0) -> Ran:
+    def run(self, argv: Sequence[str], limit: float = 0) -> CommandResult:
         words = list(argv)
         if words[:2] == ["systemctl", "show"]:
-            return Ran(0, self._show(), "")
+            return CommandResult(0, self._show(), "")
         self.point()
         self.commands.append(words)
         name = os.path.basename(words[0])
@@ -177,9 +177,9 @@ class FakeHost(TargetHost):
             return self._systemctl(words[1])
         if name == "systemd-sysusers":
             self.groups["tiny"] = GROUPS["tiny"]
-        return Ran(0, "tinyd 1.0\n" if name == "tinyd" else "", "")
+        return CommandResult(0, "tinyd 1.0\n" if name == "tinyd" else "", "")
 
-    def run_as(self, user: str, group: str, argv: Sequence[str], limit: float) -> Ran:
+    def run_as(self, user: str, group: str, argv: Sequence[str], limit: float) -> CommandResult:
         return self.run(argv, limit)
 
     def monotonic(self) -> float:
@@ -190,7 +190,7 @@ class FakeHost(TargetHost):
             raise Killed()
         self.clock += seconds
 
-    def _systemctl(self, verb: str) -> Ran:
+    def _systemctl(self, verb: str) -> CommandResult:
         systemd = self.systemd
         systemd.verbs.append(verb)
         if verb == "daemon-reload":
@@ -202,7 +202,7 @@ class FakeHost(TargetHost):
             self._start()
         elif verb in ("stop", "disable"):
             systemd.pid, systemd.crashing = 0, False
-        return Ran(0, "", "")
+        return CommandResult(0, "", "")
 
     def _start(self) -> None:
         systemd = self.systemd

@@ -11,7 +11,7 @@ from typing import Any, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import Built, build
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import ClusterModel, build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, defaults
 
 # Inventory host -> variables. None instead of variables removes the host; "*" means every host.
@@ -44,11 +44,11 @@ class Case:
     def __str__(self) -> str:
         return self.name
 
-    def built(self) -> Built:
+    def built(self) -> ClusterModel:
         return self._built
 
     @cached_property
-    def _built(self) -> Built:
+    def _built(self) -> ClusterModel:
         """Cached, because several tests use each case."""
         members, nodes = self.start
         return build(with_defaults(members, self.members, MEMBER_ROLES), with_defaults(nodes, self.nodes, NODE_ROLES))

@@ -39,7 +39,7 @@ def test_the_inventory_lists_members_leader_and_data_nodes(world: World, tmp_pat
     assert inventory["_meta"]["hostvars"]["192.0.2.21"]["horaedb_registered_as"].startswith("192.0.2.21:")
     # backup.yml would refuse an inventory with unknown variables.
     variable_names = {name for variables in inventory["_meta"]["hostvars"].values() for name in variables if name.startswith("hora")}
-    assert variable_names <= inventory_rules.known()
+    assert variable_names <= inventory_rules.known_variables()
     assert inventory["shards_2"]["hosts"] == ["192.0.2.23"]
 
 

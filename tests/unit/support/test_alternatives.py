@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import yaml
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import BESIDE, TABLE, variables
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import OTHER_SERVICES, TABLE, variables
 
 from tests.support.alternatives import ALTERNATIVES, Elsewhere
 from tests.support.playbook import ROOT
@@ -11,7 +11,7 @@ from tests.support.playbook import ROOT
 
 def test_each_variable_has_an_alternative_value() -> None:
     """Otherwise a new variable is never changed on a running cluster."""
-    beside = [yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text())["argument_specs"]["main"]["options"] for role in BESIDE]
+    beside = [yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text())["argument_specs"]["main"]["options"] for role in OTHER_SERVICES]
     assert set(ALTERNATIVES) == {name for daemon in TABLE for name in variables(daemon)} | {name for options in beside for name in options}
 
 

@@ -81,17 +81,17 @@ def test_sampled_tasks_come_after_the_lock_is_taken() -> None:
     """If a run is killed while it takes the lock, it is a matter of chance whether the journal records the run."""
     before = ["TASK [look]", "TASK [horaedb.cluster.preflight : Validate the cluster] ***"]
     output = "\n".join([*before, "TASK [three]", "TASK [four]"])
-    assert [kills.chosen(output, count, {}) for count in (2, 4)] == [[3, 4], [3, 4]]
-    assert kills.chosen(output, 1, {"HORAE_KILLS": "all"})[:2] == [1, 2]
+    assert [kills.select_tasks(output, count, {}) for count in (2, 4)] == [[3, 4], [3, 4]]
+    assert kills.select_tasks(output, 1, {"HORAE_KILLS": "all"})[:2] == [1, 2]
 
 
 def test_the_same_tasks_are_chosen_each_time() -> None:
     """A failure must be reproducible, and `all` must include every task."""
-    assert kills.chosen(OUTPUT, 3, {}) == kills.chosen(OUTPUT, 3, {})
-    assert len(kills.chosen(OUTPUT, 3, {})) == 3
-    assert kills.chosen(OUTPUT, 3, {kills.VARIABLE: "all"})[:6] == [1, 2, 3, 4, 5, 6]
-    assert len(kills.chosen(OUTPUT, 3, {kills.VARIABLE: "2"})) == 2
-    assert kills.chosen(OUTPUT, 99, {}) == [1, 2, 3, 4, 5]
+    assert kills.select_tasks(OUTPUT, 3, {}) == kills.select_tasks(OUTPUT, 3, {})
+    assert len(kills.select_tasks(OUTPUT, 3, {})) == 3
+    assert kills.select_tasks(OUTPUT, 3, {kills.VARIABLE: "all"})[:6] == [1, 2, 3, 4, 5, 6]
+    assert len(kills.select_tasks(OUTPUT, 3, {kills.VARIABLE: "2"})) == 2
+    assert kills.select_tasks(OUTPUT, 99, {}) == [1, 2, 3, 4, 5]
 
 
 def test_a_truncated_program_does_not_count_as_running() -> None:

@@ -43,7 +43,7 @@ def test_an_incomplete_snapshot_is_refused_and_leaves_no_file(tmp_path: pathlib.
     line = json.dumps({"result": {"remaining_bytes": "0", "blob": base64.b64encode(sent).decode()}}).encode() + b"\n"
     server = Server(lambda _method, _path, _body: (200, line))
     try:
-        with pytest.raises(etcd_snapshot.Spoiled, match="aren't a whole snapshot"):
+        with pytest.raises(etcd_snapshot.CorruptSnapshot, match="aren't a whole snapshot"):
             etcd_snapshot.save("http://127.0.0.1:%d" % server.port, str(tmp_path), NAME)
     finally:
         server.stop()
@@ -59,5 +59,5 @@ def test_an_unreachable_etcd_is_reported_and_leaves_no_file(tmp_path: pathlib.Pa
 def test_only_the_oldest_timestamped_snapshots_are_pruned() -> None:
     """The operator's own files and the newest snapshots must be kept."""
     names = ["20261124T100000Z.snapshot", "20261123T100000Z.snapshot", "20261122T100000Z.snapshot", "before-the-move.snapshot", ".new-x"]
-    assert etcd_snapshot.spare(names, 2) == ["20261122T100000Z.snapshot"]
-    assert etcd_snapshot.spare(names, 3) == []
+    assert etcd_snapshot.surplus_snapshots(names, 2) == ["20261122T100000Z.snapshot"]
+    assert etcd_snapshot.surplus_snapshots(names, 3) == []

@@ -273,7 +273,7 @@ def test_a_connection_is_reused_and_replaced_after_a_restart(body):
 def test_at_once_does_not_wait_for_hung_jobs():
     release = threading.Event()
     began = time.monotonic()
-    results = http.at_once({"slow": lambda: release.wait(20), "quick": lambda: True}, 0.1)
+    results = http.run_parallel({"slow": lambda: release.wait(20), "quick": lambda: True}, 0.1)
     assert results == {"quick": True}
     assert time.monotonic() - began < 1
     release.set()
@@ -281,4 +281,4 @@ def test_at_once_does_not_wait_for_hung_jobs():
 
 def test_at_once_raises_the_exception_of_a_job():
     with pytest.raises(ZeroDivisionError):
-        http.at_once({"a": lambda: 1 // 0}, 1)
+        http.run_parallel({"a": lambda: 1 // 0}, 1)

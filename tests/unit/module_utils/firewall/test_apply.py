@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import apply, firewalld, places, ufw
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.changes import Changes, FirewallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.rules import Rule, Ruleset, text_of
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult
 
 from tests.unit.helpers.daemon_fakes import FakeHost, Killed
 
@@ -39,9 +39,9 @@ class Host(FakeHost):
     def run(self, argv, limit=0):  # noqa: ARG002
         command = " ".join(argv)
         if " list table " in command:
-            return Ran(0, self.table, "")
+            return CommandResult(0, self.table, "")
         if command.startswith("systemctl show"):
-            return Ran(0, "active enabled no" if self.is_enabled else "inactive disabled no", "")
+            return CommandResult(0, "active enabled no" if self.is_enabled else "inactive disabled no", "")
         if "is-active" not in command:
             self.point()
         self.is_enabled = (self.is_enabled or "reenable" in command) and "disable" not in command
@@ -51,7 +51,7 @@ class Host(FakeHost):
             self.table = ""
         elif command == "firewall-cmd --reload":
             self.policy = self.read(firewalld.POLICY)
-        return Ran(0, "", "")
+        return CommandResult(0, "", "")
 
 
 @pytest.fixture

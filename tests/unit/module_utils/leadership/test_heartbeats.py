@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import heartbeats, restart, transfer
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.heartbeats import Began, Heartbeats
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.heartbeats import Heartbeats, LeadershipStart
 
 LEADERS_CLOCK = 1_795_000_000.0
 
@@ -119,7 +119,7 @@ def test_an_outdated_or_invalid_leadership_start_is_not_used(world, changed):
     time = Time(world, (0.2,))
     heartbeats.remember(world.topology, leader(world), time.now, 2.0, time)
     key = heartbeats.key("defaultCluster")
-    leadership_start = Began.from_json(world.kv[key][0])
+    leadership_start = LeadershipStart.from_json(world.kv[key][0])
     if changed == "term":
         world.term += 1
     elif changed == "leader":
@@ -130,7 +130,7 @@ def test_an_outdated_or_invalid_leadership_start_is_not_used(world, changed):
         world.put(key, "{}")
     else:
         shift = {"old": -heartbeats.OLDEST - 1, "future": 60.0}[changed]
-        world.put(key, Began(leadership_start.leader, leadership_start.term, leadership_start.since + shift).to_json())
+        world.put(key, LeadershipStart(leadership_start.leader, leadership_start.term, leadership_start.since + shift).to_json())
     assert heartbeats.until_tick(world.topology, leader(world), 3.5, 2.0, time) is None
 
 
@@ -147,7 +147,7 @@ def test_rolling_restarts_of_members_and_data_nodes_share_one_leadership_move(wo
     """The leader is restarted last, and the move away from it also provides the timing for the data nodes' restarts."""
     time = Time(world, (0.2, 0.9, 1.6))
     for host in ("meta2", "meta3", "meta1"):
-        transfer.Wish(world.topology, "away", host, 2.0).fulfil(10.0, time)
+        transfer.TransferRequest(world.topology, "away", host, 2.0).execute(10.0, time)
         time.sleep(5.0)
     for host in ("db1", "db2", "db3"):
         restart.for_restart({"topology": world.topology.to_dict(), "host": host, "in_step": True}).before_restart(time)

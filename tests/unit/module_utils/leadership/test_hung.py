@@ -7,12 +7,12 @@ import json
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, read
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.member import ELECTION
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation, Routed, State
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import LeaderProbe, Observation, State
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import Stalls
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import hung, hung_member, transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung_member import HungMember
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRefused, Wish
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRefused, TransferRequest
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
@@ -116,7 +116,7 @@ def test_the_hung_state_survives_a_json_round_trip(world):
     observation = look(world)
     decoded = Observation.from_dict(json.loads(json.dumps(observation.to_dict())))
     assert decoded.hung == ("meta1",)
-    assert decoded.member("meta1").routed is Routed.SILENT
+    assert decoded.member("meta1").routed is LeaderProbe.SILENT
     assert decoded.lives
 
 
@@ -170,7 +170,7 @@ def test_reading_the_cures_needs_no_additional_etcd_request(world):
 @pytest.mark.parametrize("state", ["away", "moved"])
 def test_a_hung_leader_hands_over_its_leadership(world, state):
     world.hangs = {"meta1"}
-    moved = Wish(world.topology, state, "meta1" if state == "away" else None, 2.0).fulfil(20.0)
+    moved = TransferRequest(world.topology, state, "meta1" if state == "away" else None, 2.0).execute(20.0)
     assert moved.after == "meta2"
     assert world.moves == [("meta1", "meta2")]
 
@@ -178,7 +178,7 @@ def test_a_hung_leader_hands_over_its_leadership(world, state):
 def test_a_move_continues_to_the_next_member_if_the_successor_hangs(world):
     """A move must not end with a leader that never responded, or with the original leader."""
     world.hangs_when_elected = 1
-    assert Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0).after == "meta3"
+    assert TransferRequest(world.topology, "away", "meta1", 2.0).execute(20.0).after == "meta3"
     assert world.moves == [("meta1", "meta2"), ("meta2", "meta3")]
 
 
@@ -186,7 +186,7 @@ def test_a_move_reports_the_hung_members_if_no_successor_is_left(world):
     """Only a kill on their own hosts brings them back, so the playbook would wait in vain."""
     world.hangs_when_elected = 2
     with pytest.raises(TransferRefused) as refused:
-        Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0)
+        TransferRequest(world.topology, "away", "meta1", 2.0).execute(20.0)
     assert set(refused.value.hung) == {"meta2", "meta3"}
     assert world.leader == "meta1"
 
@@ -194,21 +194,21 @@ def test_a_move_reports_the_hung_members_if_no_successor_is_left(world):
 def test_a_member_that_cannot_read_the_leader_key_is_the_last_choice(world):
     """A member whose host has a new address can't lead, so it is no replacement for a hung leader."""
     world.hangs, world.members["meta2"].names = {"meta1"}, ""
-    assert Wish(world.topology, "away", "meta1", 2.0).fulfil(20.0).after == "meta3"
+    assert TransferRequest(world.topology, "away", "meta1", 2.0).execute(20.0).after == "meta3"
     assert world.moves == [("meta1", "meta3")]
 
 
 def test_a_hung_leader_without_a_successor_is_reported(world):
     world.hangs = {"meta1", "meta2", "meta3"}
     with pytest.raises(TransferRefused) as refused:
-        Wish(world.topology, "away", "meta2", 2.0).fulfil(20.0)
+        TransferRequest(world.topology, "away", "meta2", 2.0).execute(20.0)
     assert "meta1" in refused.value.hung
 
 
 def test_a_leadership_handed_back_by_hung_members_counts_as_moved(world):
     """A re-elected leader has received no heartbeats, so an absent node needn't wait for another leader."""
     world.hangs_when_elected = 2
-    assert Wish(world.topology, "moved", None, 2.0).fulfil(20.0).after == "meta1"
+    assert TransferRequest(world.topology, "moved", None, 2.0).execute(20.0).after == "meta1"
 
 
 def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
@@ -256,7 +256,7 @@ def test_the_readiness_check_moves_the_leadership_and_reports_the_hung_member(wo
 
 
 def test_the_readiness_check_waits_for_a_keeper_to_end_the_hang(world, monkeypatch):
-    monkeypatch.setattr(verify, "keepers", lambda *_: 60.0)
+    monkeypatch.setattr(verify, "keeper_delay", lambda *_: 60.0)
     world.hangs, original = {"meta1"}, world.move
 
     def move_and_be_killed(asked, name):

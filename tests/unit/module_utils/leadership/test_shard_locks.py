@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import restart, shard_locks
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import Wish
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRequest
 
 from tests.unit.helpers.clock import Clock
 
@@ -50,7 +50,7 @@ def test_stopping_a_member_waits_for_the_only_renewal_of_a_lock(make_world, memb
     clock = Renewals(world, renewed_after=6.0)
     world.hold_lock(0, "db1", 25)
     world.hold_lock(5, "db3", 10)
-    Wish(world.topology, "away", host).fulfil(30.0, clock)
+    TransferRequest(world.topology, "away", host).execute(30.0, clock)
     assert 6.0 <= clock.now < 9.0
 
 
@@ -64,7 +64,7 @@ def test_a_leadership_that_returns_during_the_wait_is_moved_again(world):
             super().sleep(seconds)
 
     world.hold_lock(0, "db1", 10)
-    moved = Wish(world.topology, "away", "meta2").fulfil(30.0, Elections(world, renewed_after=2.0))
+    moved = TransferRequest(world.topology, "away", "meta2").execute(30.0, Elections(world, renewed_after=2.0))
     assert (world.leader, moved.after) == ("meta1", "meta1")
 
 
@@ -73,14 +73,14 @@ def test_a_member_stops_at_once_if_no_lock_renewal_is_imminent(world, left):
     """Otherwise each member's restart takes 12 s longer than necessary, or waits for the lock of a dead node."""
     clock = Clock()
     world.hold_lock(0, "db1", left)
-    Wish(world.topology, "away", "meta2").fulfil(30.0, clock)
+    TransferRequest(world.topology, "away", "meta2").execute(30.0, clock)
     assert clock.now == 0
 
 
 def test_a_leadership_move_without_a_stop_does_not_wait_for_locks(world):
     clock = Clock()
     world.hold_lock(0, "db1", 10)
-    Wish(world.topology, "moved", None).fulfil(30.0, clock)
+    TransferRequest(world.topology, "moved", None).execute(30.0, clock)
     assert clock.now < 3.0
 
 

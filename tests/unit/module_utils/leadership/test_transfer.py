@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import transfer
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRefused, Wish
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRefused, TransferRequest
 
 from tests.unit.helpers.clock import Clock
 
@@ -14,8 +14,8 @@ ELECTION = (500, {"status": "error", "error": "(#500)move leader", "msg": "etcds
 LIE = (200, {"status": "success", "data": "ok"})
 
 
-def fulfil(world, state, host=None, timeout=3.0):
-    return Wish(world.topology, state, host, 0.5).fulfil(timeout)
+def execute(world, state, host=None, timeout=3.0):
+    return TransferRequest(world.topology, state, host, 0.5).execute(timeout)
 
 
 @pytest.fixture
@@ -25,40 +25,40 @@ def impatient(monkeypatch):
 
 
 def test_away_moves_the_leadership_off_the_leader(world):
-    moved = fulfil(world, "away", "meta1")
+    moved = execute(world, "away", "meta1")
     assert (moved.before, moved.after, world.leader) == ("meta1", "meta2", "meta2")
     assert world.moves == [("meta1", "meta2")]
 
 
 def test_away_from_a_follower_changes_nothing(world):
-    moved = fulfil(world, "away", "meta2")
+    moved = execute(world, "away", "meta2")
     assert (moved.before, moved.after) == ("meta1", "meta1")
     assert world.moves == []
 
 
 def test_at_moves_the_leadership_to_the_host_once(world):
-    assert fulfil(world, "at", "meta3").after == "meta3"
-    assert fulfil(world, "at", "meta3").before == "meta3"
+    assert execute(world, "at", "meta3").after == "meta3"
+    assert execute(world, "at", "meta3").before == "meta3"
     assert world.moves == [("meta1", "meta3")]
 
 
 def test_moved_changes_the_leader_every_time(world):
-    assert fulfil(world, "moved").after == "meta2"
-    assert fulfil(world, "moved").after == "meta1"
+    assert execute(world, "moved").after == "meta2"
+    assert execute(world, "moved").after == "meta1"
 
 
 @pytest.mark.parametrize("answers", [[ELECTION], [ELECTION, ELECTION, ELECTION], [LIE], [LIE, ELECTION]])
 def test_a_move_is_repeated_until_the_new_leader_is_observed(world, answers):
     """A move request may fail during an election, or report success without effect."""
     world.move_answers = list(answers)
-    assert fulfil(world, "away", "meta1").after == "meta2"
+    assert execute(world, "away", "meta1").after == "meta2"
     assert len(world.moves) == len(answers) + 1
 
 
 def test_a_timeout_reports_the_last_answer(world):
     world.move_answers = [ELECTION] * 50
     with pytest.raises(TransferRefused, match=r"after 1 s: meta1 couldn't hand its leadership to meta2: .*leader changed"):
-        fulfil(world, "away", "meta1", timeout=1.0)
+        execute(world, "away", "meta1", timeout=1.0)
 
 
 @pytest.mark.parametrize("where", ["down", "unhealthy", "learner", "lagging"])
@@ -72,21 +72,21 @@ def test_only_a_member_in_sync_may_take_over(world, where):
         "learner": lambda: setattr(member, "learner", True),
         "lagging": lambda: setattr(member, "applied", 10),
     }[where]()
-    assert Wish(topology, "moved", None, 0.5).fulfil(3.0).after == "meta3"
+    assert TransferRequest(topology, "moved", None, 0.5).execute(3.0).after == "meta3"
 
 
 def test_a_move_fails_while_a_follower_still_reports_the_old_leader(world):
     """The old leader must not be stopped while another member still forwards requests to it."""
     world.members["meta3"].names = "meta1"
     with pytest.raises(TransferRefused):
-        fulfil(world, "away", "meta1", timeout=1.0)
+        execute(world, "away", "meta1", timeout=1.0)
     assert world.leader == "meta2"
 
 
 def test_a_member_that_cannot_read_the_leader_key_is_skipped_as_successor(world):
     """A member whose host has a new address can't lead. It must not block the restart of the other members either."""
     world.members["meta2"].names = ""
-    assert fulfil(world, "away", "meta1").after == "meta3"
+    assert execute(world, "away", "meta1").after == "meta3"
     assert world.moves == [("meta1", "meta3")]
 
 
@@ -102,7 +102,7 @@ def test_the_leader_is_looked_up_for_every_attempt(world):
         return original(asked, name)
 
     world.move = elected_meanwhile
-    assert fulfil(world, "at", "meta2").after == "meta2"
+    assert execute(world, "at", "meta2").after == "meta2"
     assert [asked for asked, _target in world.moves] == ["meta1", "meta3"]
 
 
@@ -114,9 +114,9 @@ def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
     topology = world.topology
     world.members["meta2"].stop()
     with pytest.raises(TransferRefused, match=r"stopping the member on meta1 would leave 1 .* of 3, and the quorum is 2: get meta2 healthy first"):
-        Wish(topology, "away", "meta1", 0.5).fulfil(3.0)
+        TransferRequest(topology, "away", "meta1", 0.5).execute(3.0)
     with pytest.raises(TransferRefused, match="quorum"):
-        Wish(topology, "away", "meta1", 0.5).predict()
+        TransferRequest(topology, "away", "meta1", 0.5).predict()
     assert world.moves == []
 
 
@@ -125,20 +125,20 @@ def test_a_learner_does_not_count_for_the_quorum(world):
     """With two voters and a learner, three members are healthy, but the quorum needs both voters."""
     world.members["meta3"].learner = True
     with pytest.raises(TransferRefused, match=r"would leave 1 healthy voting members of 2"):
-        fulfil(world, "away", "meta1")
+        execute(world, "away", "meta1")
 
 
 @pytest.mark.usefixtures("impatient")
 def test_a_member_outside_the_inventory_counts_for_the_quorum(world):
     world.foreign_members = [{"ID": "77", "name": "a"}, {"ID": "78", "name": "b"}]
     with pytest.raises(TransferRefused, match=r"would leave 2 healthy voting members of 5, and the quorum is 3"):
-        fulfil(world, "away", "meta1")
+        execute(world, "away", "meta1")
 
 
 @pytest.mark.usefixtures("impatient")
 def test_either_of_two_members_may_be_stopped_while_both_are_healthy(make_world):
     """Otherwise a cluster with two members could never be changed."""
-    assert fulfil(make_world(members=2), "away", "meta1").after == "meta2"
+    assert execute(make_world(members=2), "away", "meta1").after == "meta2"
 
 
 @pytest.mark.usefixtures("impatient")
@@ -146,14 +146,14 @@ def test_the_only_healthy_member_of_two_may_not_be_stopped(make_world):
     world = make_world(members=2)
     world.members["meta1"].healthy = False
     with pytest.raises(TransferRefused, match="get meta1 healthy first"):
-        fulfil(world, "away", "meta2")
+        execute(world, "away", "meta2")
 
 
 @pytest.mark.usefixtures("impatient")
 def test_a_member_that_is_already_down_may_be_stopped(world):
     topology = world.topology
     world.members["meta3"].stop()
-    assert Wish(topology, "away", "meta3", 0.5).fulfil(3.0).after == "meta1"
+    assert TransferRequest(topology, "away", "meta3", 0.5).execute(3.0).after == "meta1"
 
 
 def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
@@ -161,7 +161,7 @@ def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
     monkeypatch.setattr(transfer, "SETTLED", 2.0)
     world.members["meta2"].healthy = False
     polls = []
-    original = transfer.look
+    original = transfer.observe_members
 
     def look(*given):
         polls.append(1)
@@ -169,8 +169,8 @@ def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
             world.members["meta2"].healthy = True
         return original(*given)
 
-    monkeypatch.setattr(transfer, "look", look)
-    assert fulfil(world, "away", "meta3", timeout=5.0).after == "meta1"
+    monkeypatch.setattr(transfer, "observe_members", look)
+    assert execute(world, "away", "meta3", timeout=5.0).after == "meta1"
     assert len(polls) == 3
 
 
@@ -178,37 +178,37 @@ def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
 def test_a_stop_is_allowed_if_the_quorum_is_already_lost(world):
     for member in world.members.values():
         member.healthy = False
-    moved = fulfil(world, "away", "meta1")
+    moved = execute(world, "away", "meta1")
     assert moved.after is None
     assert "no member is healthy" in moved.why
 
 
 def test_a_single_member_has_no_successor(make_world):
     world = make_world(members=1)
-    moved = fulfil(world, "away", "meta1")
+    moved = execute(world, "away", "meta1")
     assert (moved.before, moved.after) == ("meta1", "meta1")
     assert "only member" in moved.why
     with pytest.raises(TransferRefused, match="Restart it instead"):
-        fulfil(world, "moved")
+        execute(world, "moved")
 
 
 def test_an_unknown_host_is_refused_by_name(world):
     with pytest.raises(ValueError, match="host db1 has no HoraeMeta member; the members are on meta1, meta2, meta3"):
-        Wish(world.topology, "away", "db1")
+        TransferRequest(world.topology, "away", "db1")
 
 
 @pytest.mark.parametrize(
     ("state", "host", "after"), [("away", "meta1", "meta2"), ("away", "meta2", "meta1"), ("at", "meta3", "meta3"), ("moved", None, "meta2")]
 )
 def test_a_prediction_moves_nothing(world, state, host, after):
-    assert Wish(world.topology, state, host).predict().after == after
+    assert TransferRequest(world.topology, state, host).predict().after == after
     assert world.moves == []
 
 
 def test_the_prediction_for_fresh_hosts_has_no_leader(world):
     topology = world.topology
     world.stop()
-    assert Wish(topology, "away", "meta1").predict().after is None
+    assert TransferRequest(topology, "away", "meta1").predict().after is None
 
 
 def test_a_member_that_is_killed_late_in_a_move_is_waited_for(world, monkeypatch):
@@ -247,14 +247,14 @@ def test_a_hang_extends_the_wait_for_the_next_member(world, monkeypatch):
 def test_the_move_timeout_is_long_enough_for_two_hangs(world, monkeypatch):
     """Each hang costs the quorum for about 16 s. A rolling restart must not fail at the second hang in a row."""
     monkeypatch.setattr(transfer.Move, "poll", lambda _move, elapsed: "there is no quorum" if elapsed < 45 else None)
-    assert Wish(world.topology, "away", "meta1").fulfil(transfer.TIMEOUT, Clock()).elapsed >= 45
+    assert TransferRequest(world.topology, "away", "meta1").execute(transfer.TIMEOUT, Clock()).elapsed >= 45
 
 
 def test_a_leader_elected_during_the_move_keeps_the_leadership(world, monkeypatch):
     """Another handover would cause another election."""
     polls, cure_results = [], ["the leader key named meta2, which doesn't lead, and was released", None]
-    look = transfer.look
-    monkeypatch.setattr(transfer, "look", lambda *given: polls.append(1) or replace(look(*given), leader=None if len(polls) == 1 else "meta1"))
+    look = transfer.observe_members
+    monkeypatch.setattr(transfer, "observe_members", lambda *given: polls.append(1) or replace(look(*given), leader=None if len(polls) == 1 else "meta1"))
     monkeypatch.setattr(transfer.Cure, "act", lambda *_given: cure_results.pop(0))
     move = transfer.Move(world.topology, transfer.anybody_else, 0.5)
     assert move.poll(0.0) is not None and move.poll(1.0) is None
@@ -272,5 +272,5 @@ def test_a_failed_handover_does_not_count_as_a_new_election(world):
         return ELECTION
 
     world.move = refused_once
-    moved = fulfil(world, "moved", timeout=15.0)
+    moved = execute(world, "moved", timeout=15.0)
     assert (moved.before, world.leader != "meta1") == ("meta1", True)

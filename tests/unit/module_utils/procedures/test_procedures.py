@@ -14,7 +14,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import dow
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import shard_schedule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 from ansible_collections.horaedb.cluster.plugins.modules.procedure import run
 
@@ -35,7 +35,7 @@ class Machine:
 
     def run(self, command):
         self.commands.append(command[0])
-        return Ran(int(command[0] == self.failing), self.passwd, "")
+        return CommandResult(int(command[0] == self.failing), self.passwd, "")
 
     def apply(self, options, *_more):
         self.requests.append("%s %s" % (options["name"], options["state"]))
@@ -75,7 +75,7 @@ def test_nothing_stops_if_another_node_or_the_controller_is_down(world, on_db1, 
     if kind == "cluster.not_ready":
         world.nodes["db2"].stop()
     assert run(context, procedure, {})["kind"] == kind
-    assert context.machine.requests == [] and downtime.noted(world.topology, "db1") is None
+    assert context.machine.requests == [] and downtime.read_downtime(world.topology, "db1") is None
 
 
 def test_a_restart_does_not_wait_for_shards_that_a_later_restart_brings_back(world, on_db1, monkeypatch):
@@ -116,7 +116,7 @@ def test_a_manual_or_lost_disk_downtime_disables_the_start_at_boot(world, on_db1
     context = on_db1(world)
     assert run(context, "take_data_node_out", options) == {}
     assert context.machine.options["at_boot"] is at_boot and context.machine.options["protection"]
-    assert downtime.noted(world.topology, "db1").by_hand is ("manual" in options)
+    assert downtime.read_downtime(world.topology, "db1").by_hand is ("manual" in options)
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import selinux
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult
 
 from tests.unit.helpers.daemon_fakes import FakeHost
 from tests.unit.helpers.model_inventory import Case
@@ -18,13 +18,13 @@ class Host(FakeHost):
 
     def run(self, argv, limit=0):  # noqa: ARG002
         if argv[0] == self.failing:
-            return Ran(1, "", "failed")
+            return CommandResult(1, "", "failed")
         if argv[1] == "--list-modules":
-            return Ran(0, "rhcs\n" + ("horaedb_cluster\n" if self.module else ""), "")
+            return CommandResult(0, "rhcs\n" + ("horaedb_cluster\n" if self.module else ""), "")
         self.commands.append(list(argv))
         if argv[0] == "semodule":
             self.module = self.read(argv[2]).decode() if argv[1] == "--install" else None
-        return Ran(0, "", "")
+        return CommandResult(0, "", "")
 
     def orphaned(self):
         return False

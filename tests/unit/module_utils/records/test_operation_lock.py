@@ -373,11 +373,11 @@ def test_a_downtime_keeps_its_start_time_until_it_ends(cluster: Topology) -> Non
     first, later = downtime.Downtime("2026-11-24T10:00:00Z", "ann"), downtime.Downtime("2026-11-24T11:00:00Z", "bob")
     assert downtime.change(cluster, "db1", first) is None
     assert downtime.change(cluster, "db1", later) == first
-    assert downtime.noted(cluster, "db1") == first
+    assert downtime.read_downtime(cluster, "db1") == first
     downtime.change(cluster, "db2", later)
     assert downtime.change(cluster, "db1", None) == first
-    assert downtime.noted(cluster, "db1") is None
-    assert downtime.noted(cluster, "db2") == later
+    assert downtime.read_downtime(cluster, "db1") is None
+    assert downtime.read_downtime(cluster, "db2") == later
     assert downtime.change(cluster, "db1", None) is None
 
 

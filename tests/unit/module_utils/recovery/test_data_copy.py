@@ -77,7 +77,7 @@ def test_the_archive_contains_the_held_state_although_the_node_keeps_writing(dat
 
 def test_a_failed_backup_releases_the_held_files(data: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Otherwise a full backup share would use up more of the data nodes' own disks every day."""
-    assert data_copy.hold([str(data)]) and data_copy.release([str(data)], only_look=True) and (data / data_copy.HELD).exists()
+    assert data_copy.hold([str(data)]) and data_copy.release([str(data)], check_mode=True) and (data / data_copy.HELD).exists()
     monkeypatch.setattr(data_copy.shutil, "disk_usage", lambda _path: shutil._ntuple_diskusage(100, 99, 1))  # type: ignore[attr-defined]
     with pytest.raises(CopyRefused, match="MiB free"):
         data_copy.save([str(data)], str(tmp_path / "copies"), "db1", held=True)

@@ -36,7 +36,7 @@ def test_a_move_copies_the_data_and_is_idempotent(old: pathlib.Path, tmp_path: p
     assert (old / "manifest").exists(), "the old one stays until somebody deletes it"
     data_move.refuse(moves(old, new))
     assert not data_move.move(moves(old, new))
-    assert not data_move.give([str(new)], getpass.getuser())
+    assert not data_move.change_owner([str(new)], getpass.getuser())
 
 
 def test_most_data_is_copied_while_the_daemon_runs(old: pathlib.Path, tmp_path: pathlib.Path) -> None:
@@ -135,7 +135,7 @@ def test_a_former_directory_still_in_use_is_not_offered_for_removal() -> None:
 
 def test_changing_the_owner_skips_a_directory_that_does_not_exist_yet(tmp_path: pathlib.Path) -> None:
     """Otherwise a move fails if the logs also get a new directory. This was seen on 2.1.0, with the node stopped."""
-    assert not data_move.give([str(tmp_path / "new logs"), str(tmp_path)], getpass.getuser())
+    assert not data_move.change_owner([str(tmp_path / "new logs"), str(tmp_path)], getpass.getuser())
 
 
 def test_a_failed_final_sync_gets_a_clear_error(old: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:

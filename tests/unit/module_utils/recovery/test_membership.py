@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, EtcdMember
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberSeen, Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberStatus, Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import membership
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.membership import Joined, Membership, MembershipRefused
 
@@ -17,7 +17,7 @@ def seen(world: World, voting: int, learner: str = "", lead: bool = True, silent
     """Return an observation in which the first `voting` members are healthy. With `silent`, the learner doesn't respond."""
     members = world.topology.members
     states = tuple(
-        MemberSeen(
+        MemberStatus(
             member.host, reachable=n < voting, etcd_healthy=n < voting, learner=member.host == learner and not silent, leader="meta1", etcd_leader="meta1"
         )
         for n, member in enumerate(members)

@@ -121,7 +121,7 @@ def test_forgetting_tables_of_possibly_unavailable_storage_requires_consent(
 
 
 def test_the_wait_for_missing_tables_outlasts_the_request_timeout(tables: Tables, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(table_agreement, "LOOK", 0.1)
+    monkeypatch.setattr(table_agreement, "INTERVAL", 0.1)
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
     threading.Timer(1.5, lambda: log.write_text(START + 2 * REFUSED % (*2 * (11, 3),))).start()

@@ -38,7 +38,7 @@ def test_a_rename_unmaps_the_shards_and_records_them_for_the_new_name(world: Rep
     topology, node = renamed(world)
     with pytest.raises(NotRestored, match="HoraeDB on db2 is running"):
         rename(topology, node, 1)
-    assert rename(topology, node, 1, only_look=True) == (1, 4, 7) and len(world.view) == 8
+    assert rename(topology, node, 1, check_mode=True) == (1, 4, 7) and len(world.view) == 8
     world.nodes["db2"].http.stop()
     # The second call is the rerun after a run that was interrupted after the first call.
     assert rename(topology, node, 1) == rename(topology, node, 1) == (1, 4, 7)

@@ -47,12 +47,12 @@ def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[Scheduler]:
     scheduler.stop()
 
 
-def schedule(world: World, only_look: bool = False) -> ShardSchedule:
-    return ShardSchedule(world.topology, 0.5, only_look)
+def schedule(world: World, check_mode: bool = False) -> ShardSchedule:
+    return ShardSchedule(world.topology, 0.5, check_mode)
 
 
 def test_the_scheduler_is_frozen_and_resumed(world: Scheduler) -> None:
-    assert schedule(world, only_look=True).freeze(True) and not world.frozen
+    assert schedule(world, check_mode=True).freeze(True) and not world.frozen
     assert schedule(world).freeze(True) and world.frozen
     assert not schedule(world).freeze(True)
     assert schedule(world).freeze(False) and not world.frozen
@@ -105,7 +105,7 @@ class Entries:
 
 def test_a_cluster_is_created_once_and_only_its_batch_size_changes() -> None:
     meta: Any = Entries()
-    assert cluster_entry.ensure(meta, SECOND, only_look=True) and meta.entries == []
+    assert cluster_entry.ensure(meta, SECOND, check_mode=True) and meta.entries == []
     assert cluster_entry.ensure(meta, SECOND)
     assert not cluster_entry.ensure(meta, SECOND)
     assert cluster_entry.ensure(meta, ClusterEntry("second", 1, 2, "static", 200))

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import waits
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import apply, inspect, remove
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran, TargetHost
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Do, Service, Step
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult, TargetHost
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Service, Step, StepKind
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout, Refused, from_options, generation_of
 
 from tests.unit.helpers.daemon_fakes import PROGRAMS, UNIT, FakeHost, FakeWait, Killed, converge, options
@@ -288,7 +288,7 @@ def test_a_module_is_orphaned_once_its_output_is_closed() -> None:
 def test_a_known_good_generation_stays_enabled_if_its_start_fails(host: FakeHost) -> None:
     converge(host, options("flaky = 1\n"))
     host.systemd.pid, host.systemd.config = 0, ""
-    host.answers["systemctl"] = Ran(1, "", "Job for tiny.service failed")
+    host.answers["systemctl"] = CommandResult(1, "", "Job for tiny.service failed")
     result = converge(host, options("flaky = 1\n"))
     assert (result["failed"], result["rolled_back"]) == (True, False)
     assert host.systemd.enabled and "no previous version to restore" in result["msg"]
@@ -314,7 +314,7 @@ def test_a_process_that_dies_while_its_successor_is_staged_is_replaced(host: Fak
     old = converge(host, options())["generation"]
     run = host.run
 
-    def dying(argv: Sequence[str], limit: float = 0) -> Ran:
+    def dying(argv: Sequence[str], limit: float = 0) -> CommandResult:
         host.systemd.crashing = host.systemd.crashing or "--version" in argv
         return run(argv, limit)
 
@@ -340,12 +340,12 @@ def test_old_generations_are_pruned(host: FakeHost) -> None:
 @pytest.mark.parametrize(
     ("program", "answer", "words"),
     [
-        ("tinyd", Ran(1, "", "./tinyd: /lib/libc.so.6: version `GLIBC_2.35' not found (required by ./tinyd)"), "GLIBC_2.35"),
-        ("check", Ran(1, "", "tiny.toml:3: unknown key"), "unknown key"),
-        ("systemd-analyze", Ran(1, "", "/x/tiny.service:3: Unknown section"), "Unknown section"),
+        ("tinyd", CommandResult(1, "", "./tinyd: /lib/libc.so.6: version `GLIBC_2.35' not found (required by ./tinyd)"), "GLIBC_2.35"),
+        ("check", CommandResult(1, "", "tiny.toml:3: unknown key"), "unknown key"),
+        ("systemd-analyze", CommandResult(1, "", "/x/tiny.service:3: Unknown section"), "Unknown section"),
     ],
 )
-def test_a_generation_that_fails_verification_is_not_kept(host: FakeHost, program: str, answer: Ran, words: str) -> None:
+def test_a_generation_that_fails_verification_is_not_kept(host: FakeHost, program: str, answer: CommandResult, words: str) -> None:
     first = converge(host, options())
     host.answers[program] = answer
     with pytest.raises(Refused, match=words):
@@ -358,14 +358,14 @@ def test_a_generation_that_fails_verification_is_not_kept(host: FakeHost, progra
 def test_a_binary_of_another_product_is_refused(host: FakeHost, says: str) -> None:
     """Exit status 0 isn't enough: /bin/true was once accepted as the daemon on a serving node."""
     first = converge(host, options(product="TinyD"))
-    host.answers["tinyd"] = Ran(0, says, "")
+    host.answers["tinyd"] = CommandResult(0, says, "")
     with pytest.raises(Refused, match="isn't TinyD: with --version it prints"):
         converge(host, options("a = 2\n", "program 2", product="TinyD"))
     assert host.systemd.running == first["generation"]
 
 
 def test_systemd_errors_about_other_units_are_ignored(host: FakeHost) -> None:
-    host.answers["systemd-analyze"] = Ran(1, "", "/etc/systemd/system/other.service:1: Unknown section")
+    host.answers["systemd-analyze"] = CommandResult(1, "", "/etc/systemd/system/other.service:1: Unknown section")
     assert converge(host, options())["started"]
 
 
@@ -750,8 +750,8 @@ def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: Fak
         def stopped(self) -> None:
             assert not host.systemd.pid, "its locks were ended under a living process"
 
-    def systemctl(_verb: str) -> Ran:
-        return Ran(0, "", "")
+    def systemctl(_verb: str) -> CommandResult:
+        return CommandResult(0, "", "")
 
     def sleep(seconds: float) -> None:
         host.clock += seconds
@@ -769,7 +769,7 @@ def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: Fak
     assert alive and 4 <= early < 5 and not still_alive and 20 <= late < 21
 
 
-@pytest.mark.parametrize("do", [Do.SETTLE, "vanish"])
+@pytest.mark.parametrize("do", [StepKind.SETTLE, "vanish"])
 def test_an_unknown_removal_step_raises_and_deletes_nothing(host: FakeHost, do: Any) -> None:
     """The removal must not have a default branch that deletes a path."""
     converge(host, options())

@@ -8,7 +8,7 @@ from typing import Any, Callable, Iterator, List
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image, run
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Ran
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, from_options
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.service import shell_inspection
 
@@ -93,7 +93,7 @@ def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> Non
     [
         (lambda host: host.registry.clear(), "podman on this host can't pull .*: Error: initializing source: manifest unknown. Nothing was switched."),
         (lambda host: setattr(host, "login_wanted", "x"), "unauthorized: authentication required. Nothing was switched."),
-        (lambda host: setattr(host, "program", Ran(1, "", "tinyd: panicked")), "doesn't run on this host: exit status 1: tinyd: panicked."),
+        (lambda host: setattr(host, "program", CommandResult(1, "", "tinyd: panicked")), "doesn't run on this host: exit status 1: tinyd: panicked."),
         (lambda host: setattr(host, "down", "Cannot connect to the Docker daemon"), "doesn't answer on this host.*Cannot connect"),
     ],
 )
@@ -109,16 +109,16 @@ def test_a_failed_pull_or_verification_leaves_the_old_generation_running(host: E
 @pytest.mark.parametrize(
     ("said", "remedy"),
     [
-        (Ran(126, "", "Error: OCI runtime error: runc: NoCgroups"), "Install crun"),
-        (Ran(126, "", "exec /usr/bin/tinyd: exec format error"), "another architecture"),
-        (Ran(127, "", "crun: executable file `/usr/bin/tinyd` not found: No such file or directory"), "program's path in the image"),
-        (Ran(124, "", ""), "timed out after 90 s"),
-        (Ran(125, "", "docker: Error response from daemon: no room.\n\nRun 'docker run --help' for more information"), "125: docker: Error response from daemon: no room."),
-        (Ran(126, "", 'docker: Error: permission denied.\ntime="x" level=error msg="error waiting"'), "126: docker: Error: permission denied."),
-        (Ran(3, "", ""), "exit status 3: it printed nothing."),
+        (CommandResult(126, "", "Error: OCI runtime error: runc: NoCgroups"), "Install crun"),
+        (CommandResult(126, "", "exec /usr/bin/tinyd: exec format error"), "another architecture"),
+        (CommandResult(127, "", "crun: executable file `/usr/bin/tinyd` not found: No such file or directory"), "program's path in the image"),
+        (CommandResult(124, "", ""), "timed out after 90 s"),
+        (CommandResult(125, "", "docker: Error response from daemon: no room.\n\nRun 'docker run --help' for more information"), "125: docker: Error response from daemon: no room."),
+        (CommandResult(126, "", 'docker: Error: permission denied.\ntime="x" level=error msg="error waiting"'), "126: docker: Error: permission denied."),
+        (CommandResult(3, "", ""), "exit status 3: it printed nothing."),
     ],
 )
-def test_an_image_that_cannot_run_is_explained(said: Ran, remedy: str) -> None:
+def test_an_image_that_cannot_run_is_explained(said: CommandResult, remedy: str) -> None:
     assert remedy in image.explain(said)
 
 
@@ -235,11 +235,11 @@ def test_a_lost_manifest_is_written_again_with_the_version(host: EngineHost) -> 
 
 def test_the_shell_inspection_also_checks_for_the_image() -> None:
     desired = from_options(image_options(pinned(1)))
-    assert desired.image and " ".join(image.question(desired.image)) in shell_inspection.script(desired).replace("'", "")
+    assert desired.image and " ".join(image.inspect_command(desired.image)) in shell_inspection.script(desired).replace("'", "")
     engine = "stat 81ed 0 0 9 1.000000000 5 /usr/bin/podman"
-    assert image.present(shell_inspection._Seen(desired, engine + "\nimage\nover"), desired.image)
-    with pytest.raises(shell_inspection.NotSeen):
-        image.present(shell_inspection._Seen(desired, engine + "\nover"), desired.image)
+    assert image.present(shell_inspection._InspectedHost(desired, engine + "\nimage\nover"), desired.image)
+    with pytest.raises(shell_inspection.NotInspected):
+        image.present(shell_inspection._InspectedHost(desired, engine + "\nover"), desired.image)
 
 
 def test_a_unit_that_does_not_name_the_image_is_refused() -> None:

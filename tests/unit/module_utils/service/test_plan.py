@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import List
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Damage, Found, Service, plan, stale
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Damage, Service, ServiceFacts, plan, stale
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import from_options
 
 from tests.unit.helpers.daemon_fakes import options
@@ -21,14 +21,14 @@ def up(generation: str) -> Service:
     return Service(active="active", sub="running", pid=7, invocation="i7", enabled=True, running=generation)
 
 
-DONE = Found(service=up(NEW), unit=WANTED.unit, current=NEW, root_ok=True, generations=(NEW,), recorded=True)
+DONE = ServiceFacts(service=up(NEW), unit=WANTED.unit, current=NEW, root_ok=True, generations=(NEW,), recorded=True)
 BEHIND = replace(DONE, service=up(OLD), unit=OLD_UNIT, current=OLD, generations=(OLD,))
 STAGED = replace(BEHIND, generations=(OLD, NEW), staged=NEW)
 DOWN = replace(DONE, service=Service(enabled=True))
 RESTART = ["age", "switch", "reload", "restart", "ready", "settle"]
 
 TABLE = [
-    ("nothing there", Found(), "started", ["record", "own", "stage", "switch", "enable", "reload", "restart", "ready", "settle"]),
+    ("nothing there", ServiceFacts(), "started", ["record", "own", "stage", "switch", "enable", "reload", "restart", "ready", "settle"]),
     ("all as desired", DONE, "started", []),
     ("all as desired", DONE, "restarted", []),
     ("process is behind", BEHIND, "started", ["stage", "select"]),
@@ -71,12 +71,12 @@ TABLE = [
 
 
 @pytest.mark.parametrize(("case", "found", "state", "steps"), TABLE, ids=["%s, %s" % (case, state) for case, _f, state, _s in TABLE])
-def test_each_host_state_gets_the_expected_steps(case: str, found: Found, state: str, steps: List[str]) -> None:
+def test_each_host_state_gets_the_expected_steps(case: str, found: ServiceFacts, state: str, steps: List[str]) -> None:
     assert [step.do for step in plan(WANTED, found, state)] == steps, case
 
 
 @pytest.mark.parametrize("found", {id(found): found for _case, found, _state, _steps in TABLE}.values())
-def test_started_never_restarts_a_running_process(found: Found) -> None:
+def test_started_never_restarts_a_running_process(found: ServiceFacts) -> None:
     verbs = {step.do for step in plan(WANTED, found, "started")}
     assert not found.service.up or "restart" not in verbs
 
@@ -97,12 +97,12 @@ def test_force_only_affects_the_state_restarted() -> None:
         (replace(DONE, distrusted="i6"), False),
     ],
 )
-def test_an_outdated_or_distrusted_process_is_stale(found: Found, expected: bool) -> None:
+def test_an_outdated_or_distrusted_process_is_stale(found: ServiceFacts, expected: bool) -> None:
     assert stale(WANTED, found) is expected
 
 
 def test_the_sysusers_file_is_written_first() -> None:
-    host_state = Found(outside=(Damage("/etc/tmpfiles.d/tiny.conf", "missing"), Damage("/etc/sysusers.d/tiny.conf", "missing")))
+    host_state = ServiceFacts(outside=(Damage("/etc/tmpfiles.d/tiny.conf", "missing"), Damage("/etc/sysusers.d/tiny.conf", "missing")))
     written = [step.arg for step in plan(WANTED, host_state, "started") if step.do == "outside"]
     assert written == ["/etc/sysusers.d/tiny.conf", "/etc/tmpfiles.d/tiny.conf"]
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import verify
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CANNOT_RUN, TIMED_OUT, Ran, TargetHost
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CANNOT_RUN, TIMED_OUT, CommandResult, TargetHost
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, from_options
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import explain, not_older
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.version import version_text
@@ -26,21 +26,21 @@ PATH = "/opt/tiny/generations/.new-1/tinyd"
 @pytest.mark.parametrize(
     ("ran", "noexec", "words"),
     [
-        (Ran(1, "", PATH + ": libc.so.6: version `GLIBC_2.35' not found"), False, "built for a newer system (GLIBC_2.35)"),
+        (CommandResult(1, "", PATH + ": libc.so.6: version `GLIBC_2.35' not found"), False, "built for a newer system (GLIBC_2.35)"),
         (
-            Ran(127, "", "tinyd: error while loading shared libraries: liblzma.so.5: cannot open shared object file"),
+            CommandResult(127, "", "tinyd: error while loading shared libraries: liblzma.so.5: cannot open shared object file"),
             False,
             "has liblzma.so.5",
         ),
-        (Ran(CANNOT_RUN, "", PATH + ": Exec format error"), False, "another architecture than x86_64"),
-        (Ran(CANNOT_RUN, "", PATH + ": Permission denied"), True, "mounted noexec"),
-        (Ran(CANNOT_RUN, "", PATH + ": Permission denied"), False, "service user"),
-        (Ran(CANNOT_RUN, "", PATH + ": No such file or directory"), False, "different C library"),
-        (Ran(TIMED_OUT, "", ""), False, "timed out after 20 s"),
-        (Ran(3, "", ""), False, "exit status 3: it printed nothing"),
+        (CommandResult(CANNOT_RUN, "", PATH + ": Exec format error"), False, "another architecture than x86_64"),
+        (CommandResult(CANNOT_RUN, "", PATH + ": Permission denied"), True, "mounted noexec"),
+        (CommandResult(CANNOT_RUN, "", PATH + ": Permission denied"), False, "service user"),
+        (CommandResult(CANNOT_RUN, "", PATH + ": No such file or directory"), False, "different C library"),
+        (CommandResult(TIMED_OUT, "", ""), False, "timed out after 20 s"),
+        (CommandResult(3, "", ""), False, "exit status 3: it printed nothing"),
     ],
 )
-def test_a_binary_that_cannot_run_is_explained(ran: Ran, noexec: bool, words: str) -> None:
+def test_a_binary_that_cannot_run_is_explained(ran: CommandResult, noexec: bool, words: str) -> None:
     explained = explain(ran, PATH, lambda _path: noexec, "x86_64")
     assert words in explained
     assert noexec or ".new-1" not in explained, "the temporary place is of no use to an operator"
@@ -52,12 +52,12 @@ def program(folder: pathlib.Path, content: str) -> str:
     return str(folder / "tinyd")
 
 
-def proved(path: str, limit: float = 10) -> Ran:
+def proved(path: str, limit: float = 10) -> CommandResult:
     return TargetHost(None).run_as("no-such-user", "no-such-group", [path, "--version"], limit)
 
 
 def test_run_as_returns_the_exit_status_and_both_streams(tmp_path: pathlib.Path) -> None:
-    assert proved(program(tmp_path, '#!/bin/sh\necho "$1"; echo problem >&2; exit 4\n')) == Ran(4, "--version\n", "problem\n")
+    assert proved(program(tmp_path, '#!/bin/sh\necho "$1"; echo problem >&2; exit 4\n')) == CommandResult(4, "--version\n", "problem\n")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can change the user")
@@ -74,7 +74,7 @@ def test_a_program_runs_as_the_service_user_with_python_3_8(monkeypatch: pytest.
 
 
 def test_a_file_without_an_executable_format_never_runs_in_a_shell(tmp_path: pathlib.Path) -> None:
-    assert proved(program(tmp_path, "touch %s/harm\n" % tmp_path)) == Ran(CANNOT_RUN, "", "%s/tinyd: Exec format error" % tmp_path)
+    assert proved(program(tmp_path, "touch %s/harm\n" % tmp_path)) == CommandResult(CANNOT_RUN, "", "%s/tinyd: Exec format error" % tmp_path)
     assert not (tmp_path / "harm").exists()
 
 
@@ -84,7 +84,7 @@ def test_a_missing_loader_is_reported_as_a_missing_file(tmp_path: pathlib.Path) 
 
 def test_a_program_that_hangs_is_killed_with_its_children(tmp_path: pathlib.Path) -> None:
     began = time.monotonic()
-    assert proved(program(tmp_path, "#!/bin/sh\nsleep 60\n"), limit=0.2) == Ran(TIMED_OUT, "", "")
+    assert proved(program(tmp_path, "#!/bin/sh\nsleep 60\n"), limit=0.2) == CommandResult(TIMED_OUT, "", "")
     assert time.monotonic() - began < 10
 
 
@@ -132,7 +132,7 @@ def complained(tmp_path: pathlib.Path, about: str, words: str, status: int = 0) 
     text = service_unit("A daemon", "tiny", "tiny", "@dir@/tinyd", extra={"MemoryMax": "8GB"})
     number = text.splitlines().index(about) + 1
     host = FakeHost(tmp_path)
-    host.answers["systemd-analyze"] = Ran(status, "", "/opt/tiny/generations/.new-1/verify/tiny.service:%d: %s" % (number, words))
+    host.answers["systemd-analyze"] = CommandResult(status, "", "/opt/tiny/generations/.new-1/verify/tiny.service:%d: %s" % (number, words))
     verify.unit(host, from_options(options(unit=text)), "/opt/tiny/generations/.new-1")
 
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage import connection, object_store_checks, trust
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage.object_store import BadEndpoint, Store, endpoint_of
-from ansible_collections.horaedb.cluster.plugins.module_utils.storage.object_store_checks import TriedStore
+from ansible_collections.horaedb.cluster.plugins.module_utils.storage.object_store_checks import StoreResult
 
 from tests.support.objects import EVERYTHING, Keys, Objects
 from tests.unit.helpers.storage_servers import LISTING, ForwardProxy, Oss, Web, black_hole, certificate, drip, error, refused, secure
@@ -23,15 +23,15 @@ SECRET = "canary-of-the-object-store"
 TABLE = {"type": "S3", "region": "r", "bucket": "horaedb", "prefix": "production", "key_id": "id", "key_secret": SECRET}
 
 
-def attempt(table: dict[str, Any], write: bool, timeout: float, **environment: str) -> TriedStore:
+def attempt(table: dict[str, Any], write: bool, timeout: float, **environment: str) -> StoreResult:
     return object_store_checks.attempt(table, environment, write, timeout)
 
 
-def found(tried: TriedStore) -> list[str]:
+def found(tried: StoreResult) -> list[str]:
     return [finding.rule for finding in tried.findings]
 
 
-def judged(tried: TriedStore, rule: str, *words: str) -> None:
+def judged(tried: StoreResult, rule: str, *words: str) -> None:
     """Assert that `rule` is the only finding, and that its message has all `words`, names the variable and contains no secret."""
     assert found(tried) == [rule], tried.findings
     sentence = tried.findings[0].sentence()
@@ -388,7 +388,7 @@ class TestOss:
     def oss(self) -> Oss:
         return Oss("horaedb", "oss-id", SECRET)
 
-    def attempt(self, oss: Oss, **over: str) -> TriedStore:
+    def attempt(self, oss: Oss, **over: str) -> StoreResult:
         with Web(oss) as web, ForwardProxy(web.port) as proxy:
             return attempt({**TABLE, "type": "Aliyun", "endpoint": "oss.invalid", "key_id": "oss-id", **over}, True, TIMEOUT, HTTP_PROXY=proxy.address)
 

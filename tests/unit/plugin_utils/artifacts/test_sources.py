@@ -15,7 +15,7 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import sources
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir, digest_of, once_in_a_run
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Download, LocalFile, Mirrors, Unchecked, shown
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Download, LocalFile, Mirrors, Unchecked, redact_url
 
 CONTENT = b"a program" * 1000
 SHA256 = hashlib.sha256(CONTENT).hexdigest()
@@ -194,7 +194,7 @@ def test_a_wrong_checksum_of_a_local_file_names_both(tmp_path: pathlib.Path) -> 
 
 
 def test_credentials_in_an_address_are_not_shown() -> None:
-    assert shown("https://me:canary@example.com:8443/a?token=canary") == "https://example.com:8443/a"
+    assert redact_url("https://me:canary@example.com:8443/a?token=canary") == "https://example.com:8443/a"
 
 
 def test_the_cache_directory_follows_xdg_cache_home() -> None:

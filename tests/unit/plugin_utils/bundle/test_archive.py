@@ -233,5 +233,5 @@ def test_invalid_bundle_options_are_refused_and_nothing_is_written(
 ) -> None:
     args = {"dest": str(tmp_path / "b.tar"), "python_version": None, **more}
     with pytest.raises(Refused, match=words):
-        Action()._made(args, Site(groups))  # type: ignore[arg-type]
+        Action()._build(args, Site(groups))  # type: ignore[arg-type]
     assert list(tmp_path.iterdir()) == []

@@ -9,9 +9,9 @@ from typing import Any
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import (
-    ClusterSeen,
-    MemberSeen,
-    NodeSeen,
+    ClusterStatus,
+    MemberStatus,
+    NodeStatus,
     Observation,
 )
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding
@@ -92,11 +92,11 @@ def living() -> Observation:
     """Return a running cluster that matches the good inventory: three members led by meta1, three data nodes and a record."""
     topology = good()
     return Observation(
-        members=tuple(MemberSeen(m.host, True, True, "meta1", "meta1", False) for m in topology.members),
-        nodes=tuple(NodeSeen(n.host, True, True, True) for n in topology.nodes),
+        members=tuple(MemberStatus(m.host, True, True, "meta1", "meta1", False) for m in topology.members),
+        nodes=tuple(NodeStatus(n.host, True, True, True) for n in topology.nodes),
         leader="meta1",
         etcd_members=tuple(EtcdMember(i, m.name, False, (m.peer_url,), (m.client_url,)) for i, m in enumerate(topology.members)),
-        cluster=ClusterSeen(
+        cluster=ClusterStatus(
             names=("defaultCluster",),
             entry=ClusterEntry("defaultCluster", 3, 8, "static", 4294967295),
             view=VIEW,
@@ -108,7 +108,7 @@ def living() -> Observation:
 
 def silent(_seen: Observation) -> Observation:
     """Return an observation in which no daemon responds, as on new hosts or in a stopped cluster."""
-    return Observation(tuple(MemberSeen(host) for host in MEMBERS), tuple(NodeSeen(host) for host in NODES))
+    return Observation(tuple(MemberStatus(host) for host in MEMBERS), tuple(NodeStatus(host) for host in NODES))
 
 
 def same(seen: Observation) -> Observation:

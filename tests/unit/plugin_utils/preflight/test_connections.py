@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import connection_probe, connection_rules, connections
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.connections import Connection, wanted
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.connections import Connection, required_connections
 
 from tests.unit.helpers.model_inventory import good
 
@@ -66,7 +66,7 @@ def wait_until_free(ports: list[int], seconds: float = 5) -> bool:
 def test_each_host_tests_the_daemon_ports_that_it_uses() -> None:
     """Data nodes don't test the members' peer ports."""
     cluster = good()
-    assert len(wanted(cluster, "meta1")) == 3 * 3 + 3 * 2 and len(wanted(cluster, "db1")) == 3 * 2 + 3 * 2
+    assert len(required_connections(cluster, "meta1")) == 3 * 3 + 3 * 2 and len(required_connections(cluster, "db1")) == 3 * 2 + 3 * 2
 
 
 def test_ports_are_held_until_every_caller_has_connected(topology: Topology) -> None:

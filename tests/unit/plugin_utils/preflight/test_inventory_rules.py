@@ -7,7 +7,7 @@ import pathlib
 import pytest
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberSeen, Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberStatus, Observation
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import inventory_rules, run_rules
 
 from tests.unit.helpers.model_inventory import good
@@ -54,13 +54,13 @@ def test_unrelated_variables_are_ignored(name: str) -> None:
 
 
 def test_every_variable_of_the_collection_is_accepted() -> None:
-    assert of_variables(*inventory_rules.known()) == []
+    assert of_variables(*inventory_rules.known_variables()) == []
 
 
 @pytest.mark.parametrize("letters", ["exchanged", "lost"])
 def test_every_swapped_or_missing_letter_is_detected(letters: str) -> None:
     """If ALIKE is too high, a typo before the first underscore goes unnoticed."""
-    known_names, missed = inventory_rules.known(), []
+    known_names, missed = inventory_rules.known_variables(), []
     for name in sorted(known_names):
         for index in range(1, len(name) - 1):
             misspelt = name[:index] + (name[index + 1] + name[index] + name[index + 2 :] if letters == "exchanged" else name[index + 1 :])
@@ -113,7 +113,7 @@ def test_the_free_and_host_pinned_strategies_are_refused(name: str, refused: int
 )
 def test_too_few_forks_to_start_a_quorum_are_refused(voting: int, forks: int, refused: int) -> None:
     """Members that wait for each other can't be started one after the other. A running cluster needs no extra forks."""
-    members = tuple(MemberSeen("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
+    members = tuple(MemberStatus("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
     findings = run_rules.forks(good(), Observation(members=members, nodes=()), forks)
     assert [finding.rule for finding in findings] == ["run.forks"] * refused
     assert not findings or "2 members have to be started at once" in findings[0].what
@@ -122,7 +122,7 @@ def test_too_few_forks_to_start_a_quorum_are_refused(voting: int, forks: int, re
 @pytest.mark.parametrize(("voting", "refused"), [(0, 0), (1, 0), (2, 1), (3, 1)])
 def test_a_restore_needs_a_lost_quorum(voting: int, refused: int) -> None:
     """A restore would discard all changes since the snapshot in a cluster that works, or is only between two leaders."""
-    members = tuple(MemberSeen("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
+    members = tuple(MemberStatus("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
     findings = run_rules.restore(good(), Observation(members=members, nodes=()), ["meta1", "meta2", "meta3"])
     assert [finding.rule for finding in findings] == ["run.restore"] * refused
     assert not findings or "%d of 3 members" % voting in findings[0].what

@@ -16,7 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     run_rules,
     running_rules,
 )
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.live_rules import away, expected, may_end, overtaken
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.live_rules import away, expected, may_end, outdated_findings
 
 from tests.unit.helpers.model_inventory import Case, check, good
 from tests.unit.plugin_utils.preflight.live_cases import ACCEPTED, CASES, RUNS, LiveCase, States, cluster, living, silent, state, states
@@ -95,10 +95,10 @@ def test_an_empty_directory_of_a_healthy_member_is_checked_again() -> None:
     [case] = [case for case in CASES if case.name == "a living cluster's member lost its disk"]
     findings = case.judged()
     observation = case.see(living())
-    assert [finding.hosts for finding in overtaken(findings, observation)] == [("meta2",)]
+    assert [finding.hosts for finding in outdated_findings(findings, observation)] == [("meta2",)]
     member_down = replace(observation, members=tuple(replace(member, etcd_healthy=member.host != "meta2") for member in observation.members))
-    assert overtaken(findings, member_down) == []
-    assert overtaken([replace(finding, rule="live.member-added") for finding in findings], observation) == []
+    assert outdated_findings(findings, member_down) == []
+    assert outdated_findings([replace(finding, rule="live.member-added") for finding in findings], observation) == []
 
 
 def test_only_excluded_members_that_are_down_are_not_waited_for() -> None:
@@ -133,7 +133,7 @@ def test_only_a_cluster_that_was_never_in_use_is_recreated(see: Callable[[Observ
     changed = Case("address", {}, members={"meta1": {"horaemeta_address": "192.0.2.99"}}).built().topology
     unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore")
     args = {**{name: {} for name in unused}, "deploy": True, "start_over": True}
-    verdict = cluster_check.judge(changed, see(living()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
+    verdict = cluster_check.check_cluster(changed, see(living()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
     assert bool(verdict.returned["start_over"]) is starts_over
     assert ("live.member-address" in [finding.rule for finding in verdict.findings]) is not starts_over
     if starts_over:

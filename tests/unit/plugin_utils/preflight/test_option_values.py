@@ -12,7 +12,7 @@ from ansible.plugins.filter.core import to_bool
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import model_rules, settings_rules
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.argument_specs import judged, options
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.argument_specs import option_findings, options
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs import INPUTS
 
 from tests.unit.helpers.model_inventory import with_defaults
@@ -36,7 +36,7 @@ PASSED = {
 
 
 def findings(name: str, value: Any) -> list[str]:
-    return [finding.what for finding in judged(ROLE.get(name, ""), name, OPTIONS[name], {"one": value})]
+    return [finding.what for finding in option_findings(ROLE.get(name, ""), name, OPTIONS[name], {"one": value})]
 
 
 @pytest.mark.parametrize("name", OPTIONS)

@@ -88,7 +88,7 @@ def test_every_key_is_documented_and_accepts_its_own_default(daemon: str) -> Non
         assert node.doc.endswith("."), path
         assert node.danger in (schema_keys.RESTART, schema_keys.CREATION, schema_keys.NEVER), path
         if isinstance(node, Key):
-            assert values.wanted(node)
+            assert values.describe_type(node)
             assert node.default is UNSET or node.name in unusable or values.fits(node, node.default), path
 
 

@@ -18,12 +18,12 @@ def test_a_changed_configuration_is_left_to_the_module(monkeypatch: pytest.Monke
     host, desired_options = FakeHost(tmp_path), options(config, ready=None)
     monkeypatch.setattr("os.fsync", lambda _descriptor: None)
     converge(host, options(ready=None))
-    host_state = inspect.found(host, from_options(desired_options))
-    monkeypatch.setattr(inspect, "found", lambda _seen, _desired: host_state)
+    host_state = inspect.read_facts(host, from_options(desired_options))
+    monkeypatch.setattr(inspect, "read_facts", lambda _seen, _desired: host_state)
     monkeypatch.setattr(shell_inspection.service_run, "outcome", lambda *_: {"changed": False})
     assert (shell_inspection.unchanged(from_options(desired_options), desired_options, "over") is not None) is as_it_is
 
 
 def test_a_host_still_busy_from_an_interrupted_run_raises_not_seen() -> None:
-    with pytest.raises(shell_inspection.NotSeen):
-        shell_inspection._Seen(from_options(options()), "busy\nover")
+    with pytest.raises(shell_inspection.NotInspected):
+        shell_inspection._InspectedHost(from_options(options()), "busy\nover")

@@ -8,7 +8,7 @@ from typing import Any
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document import document
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_answers import collect_answers
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import HostLook
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import HostStatus
 
 from tests.unit.helpers.model_inventory import Case, good
 from tests.unit.plugin_utils.preflight.live_cases import living
@@ -25,7 +25,7 @@ def test_a_daemon_with_a_pending_port_change_keeps_its_running_port() -> None:
     answers = collect_answers(good(), {**dict.fromkeys(good().hosts, {}), **registered}, ["db1", "db2"], "looked")
     assert [node.former_http_port for node in answers.in_use.nodes] == [5439, 0, 0]
     assert [node.former_name for node in answers.in_use.nodes] == ["", "", ""]
-    assert answers.looks == {"db1": HostLook(), "db2": None} and answers.drift is None
+    assert answers.looks == {"db1": HostStatus(), "db2": None} and answers.drift is None
 
 
 def test_a_pending_grpc_port_change_adds_no_findings() -> None:

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import preflight_text
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_survey import DiskSeen, HostSurvey, command, findings, parse
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_survey import DiskSurvey, HostSurvey, command, findings, parse
 
-DISK = DiskSeen("ext4", 100 * 2**30, 50 * 2**30, 0.8)
+DISK = DiskSurvey("ext4", 100 * 2**30, 50 * 2**30, 0.8)
 WELL = HostSurvey(0.1, True, 8 * 2**30, 6 * 2**30, 0, "madvise", {"/var/lib/horaedb": DISK})
 PEERS: dict[str, Any] = {"tried": 4, "unreached": [], "taken": {}}
 

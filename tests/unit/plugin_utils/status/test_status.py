@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import cur
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal import JournalEntry, Operation
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import document, host_look, host_report, site_plan, table
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import Disk, HostLook, ServiceState
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import Disk, HostStatus, ServiceState
 
 from tests.unit.helpers.cluster_world import World
 
@@ -68,13 +68,13 @@ disk=/var/lib/horaemeta /dev/vda1 103081248 12345678 85477084 13% /
 disk=/nowhere
 """
 SERVICE = ServiceState(True, "HoraeDB Server\nVersion: 2.1.0", 7200, 0, 40 * 2**20)
-LOOK = HostLook(
+LOOK = HostStatus(
     dict.fromkeys(("horaemeta", "horaedb-shard-keeper", "horaedb", "horaedb-meta-proxy"), SERVICE),
     {"/var/lib/horaemeta": Disk(50 * 2**30, 100 * 2**30), "/var/lib/horaedb": Disk(50 * 2**30, 100 * 2**30)},
 )
 
 
-def status(world: World, looks: dict[str, HostLook | None] | None = None, drift: list[site_plan.SiteChange] | None = None, **more: Any) -> dict[str, Any]:
+def status(world: World, looks: dict[str, HostStatus | None] | None = None, drift: list[site_plan.SiteChange] | None = None, **more: Any) -> dict[str, Any]:
     """Build the status document, and check that it matches the schemas and that its tables fit 100 columns."""
     info = {"observation": json.loads(json.dumps(observe(world.topology, 1, identify=True).to_dict())), "snapshot": SAVED, **more}
     report = document.document(world.topology, info, dict.fromkeys(world.topology.hosts, LOOK) if looks is None else looks, NOW, drift)
@@ -221,7 +221,7 @@ def test_the_running_operation_and_the_journal_are_shown(world: World) -> None:
         (replace(LOOK, services={"horaedb-meta-proxy": replace(SERVICE, active=False)}), "stopped"),
     ],
 )
-def test_low_disk_space_restarts_and_stopped_services_are_warnings(world: World, look: HostLook, kind: str) -> None:
+def test_low_disk_space_restarts_and_stopped_services_are_warnings(world: World, look: HostStatus, kind: str) -> None:
     """The remedy must not suggest journalctl, because the daemons log to files."""
     looks = {**dict.fromkeys(world.topology.hosts, LOOK), "db2": look}
     [finding] = status(world, looks)["findings"]
@@ -323,7 +323,7 @@ def test_host_output_is_parsed_into_services_and_disks() -> None:
         "horaedb-shard-keeper": ServiceState(False, None, None, 12, None, "9adb2bbefe83"),
     }
     assert look.disks == {"/var/lib/horaemeta": Disk(85477084 * 1024, 103081248 * 1024)}
-    assert host_look.parse("") == HostLook()
+    assert host_look.parse("") == HostStatus()
 
 
 def test_the_checked_directories_include_the_store_and_the_wal(world: World) -> None:
