@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import re
 from typing import Iterator, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Finding
@@ -53,7 +54,8 @@ def mount_of(path: str, mounts: str) -> Tuple[str, str]:
     with open(mounts, encoding="utf-8", errors="replace") as stream:
         for line in stream:
             point, kind = line.split(" ")[1:3]
-            point = point.encode().decode("unicode_escape")
+            # The kernel writes spaces, tabs, line ends and backslashes as octal escapes.
+            point = re.sub(r"\\([0-7]{3})", lambda escape: chr(int(escape[1], 8)), point)
             # Later mounts hide earlier ones.
             if (path + "/").startswith(point.rstrip("/") + "/") and len(point) >= len(mount[1]):
                 mount = (kind, point)

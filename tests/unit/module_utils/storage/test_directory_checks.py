@@ -15,7 +15,7 @@ NAME = "horaedb_wal.data_dir"
 
 def mounts(tmp_path: pathlib.Path, *lines: str) -> str:
     path = tmp_path / "mounts"
-    path.write_text("".join("dev %s rw 0 0\n" % line for line in lines))
+    path.write_text("".join("dev %s rw 0 0\n" % line for line in lines), encoding="utf-8")
     return str(path)
 
 
@@ -58,3 +58,7 @@ def test_the_last_mount_over_a_path_wins(tmp_path: pathlib.Path) -> None:
     assert mount_of("/data/horaedb", table) == ("xfs", "/data")
     assert mount_of("/data two/x", table) == ("tmpfs", "/data two")
     assert mount_of("/", table) == ("ext4", "/")
+
+
+def test_a_mount_point_may_have_spaces_and_letters_outside_ascii(tmp_path):
+    assert mount_of("/srv/données 1/wal", mounts(tmp_path, "/ ext4", "/srv/données\\0401 tmpfs")) == ("tmpfs", "/srv/données 1")
