@@ -159,8 +159,8 @@ def main() -> None:
                 module.exit_json(changed=True, archive=archive, size=size, replaced="", held=[])
             if state == "released":
                 module.exit_json(changed=data_copy.release(params["paths"], module.check_mode), archive=None, size=0, replaced="", held=[])
-            data_copy.refuse_mounts(params["paths"] if state == "verified" else [])
             if state == "verified" or module.check_mode:
+                data_copy.refuse_mounts(params["paths"])
                 data_copy.verify(archive, params["paths"])
                 module.exit_json(changed=state == "restored", archive=archive, size=0, replaced="", held=[])
             replaced = data_copy.restore(archive, params["paths"], params["user"], params["time"])

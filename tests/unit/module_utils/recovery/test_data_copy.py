@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import getpass
 import json
@@ -252,3 +253,15 @@ def test_a_write_error_is_reported_with_the_target_path(
     with patch_module_args({**options, "_ansible_check_mode": True}), pytest.raises(SystemExit):
         module.main()
     assert json.loads(capsys.readouterr().out)["msg"] == "/mnt/db1: No space left on device"
+
+
+@pytest.mark.parametrize(("state", "check_mode"), [("verified", False), ("restored", True), ("restored", False)])
+def test_a_mount_inside_the_data_directory_is_refused_also_in_check_mode(data, tmp_path, monkeypatch, capsys, state, check_mode):
+    archive, _size = data_copy.save([str(data)], str(tmp_path / "copies"), "db1")
+    monkeypatch.setattr("os.path.ismount", lambda path: path == str(data / "wal"))
+    monkeypatch.setattr(data_copy_module.work_lock, "locked", lambda **_options: contextlib.nullcontext())
+    options = {"state": state, "paths": [str(data)], "archive": archive, "user": getpass.getuser(), "time": "2026", "root": str(tmp_path)}
+    with patch_module_args({**options, "_ansible_check_mode": check_mode}), pytest.raises(SystemExit):
+        data_copy_module.main()
+    result = json.loads(capsys.readouterr().out)
+    assert result["failed"] and "mounted on %s" % (data / "wal") in result["msg"]
