@@ -44,6 +44,8 @@ class ActionModule(ActionBase):
             raise
         except AnsibleError as error:
             return dict(result, failed=True, msg=str(error))
+        except output.NoOutput as error:
+            return dict(result, failed=True, msg="The command that reads the configuration of %s didn't run: %s. %s" % (daemon, error, error.remedy))
         except ValueError as error:
             return dict(result, failed=True, msg="The command that reads the configuration of %s failed: %s." % (daemon, error))
         result.update(unit=installed.unit, config=installed.config)

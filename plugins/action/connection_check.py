@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import connections
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.interpreter import python_of
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.output import framed, output_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.output import NoOutput, framed, output_of
 
 
 class ActionModule(ActionBase):
@@ -46,6 +46,8 @@ class ActionModule(ActionBase):
             if args["state"] == "addresses":
                 return dict(result, changed=False, addresses=self._output_of(connections.addresses_command(self._python, topology, host))["addresses"])
             return dict(result, changed=False, **self._both(topology, host, args["timeout"]))
+        except NoOutput as error:
+            return dict(result, failed=True, msg="the connection test didn't run on %s: %s. %s" % (host, error, error.remedy))
         except ValueError as error:
             return dict(result, failed=True, msg="the connection test failed on %s: %s" % (host, error))
 
