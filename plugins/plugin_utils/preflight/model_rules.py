@@ -26,7 +26,7 @@ def rules_of(*modules: ModuleType) -> tuple[Rule, ...]:
 
 def findings(rules: Iterable[Rule], *facts: Any) -> list[Finding]:
     """Run all rules, so that operators see all problems at once."""
-    return [finding for rule in rules for finding in rule(*facts)]
+    return [finding for check in rules for finding in check(*facts)]
 
 
 TOPOLOGY = rules_of(node_count_rules, topology_rules, placement_rules)

@@ -117,7 +117,7 @@ def test_the_rendered_configuration_is_valid(daemon: str, tree: dict[str, Any]) 
 
 @pytest.mark.parametrize("inventory", ["standalone", "cluster", "dynamic", "lab"])
 def test_the_inventories_have_no_finding(inventory: str) -> None:
-    [file] = (ROOT / "inventories" / inventory / "group_vars").glob("*.yml")
+    [file] = (ROOT / "inventories" / inventory / "group_vars").rglob("*.yml")
     variables = yaml.safe_load(file.read_text(encoding="utf-8"))
     count = variables["horaemeta_default_cluster_node_count"]
     selected_hosts = ({name: {} for name in list(MEMBERS)[:count]}, {name: {} for name in list(NODES)[:count]})

@@ -94,7 +94,7 @@ import tomli_w
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.installed_daemon import InstalledDaemon
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.variables import adopted
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import defaults
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inventory_rules import known
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inventory_rules import known_variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config
 from tests.unit.helpers.guarded import judged
 from tests.unit.helpers.model_inventory import Case
@@ -105,7 +105,7 @@ changed, default = (horaedb_config(topology, host) for host in ("db1", "db2"))
 found = InstalledDaemon(text=tomli_w.dumps(changed), hostname="db1")
 taken = {"horaedb_console_port": 5440, "horaedb_read_thread_num": "many", "horaedb_request_timeout": "soon"}
 print(json.dumps({
-    "known": sorted(set(given) & known()),
+    "known": sorted(set(given) & known_variables()),
     "changed": changed,
     "default": default,
     "ports": topology.to_dict()["nodes"][0]["ports"],
