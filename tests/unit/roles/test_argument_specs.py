@@ -19,7 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables i
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 ROLES = sorted(path.parents[1].name for path in (ROOT / "roles").glob("*/meta/main.yml"))
-SUBSET = {"str", "int", "float", "bool", "dict", "list", "path", "raw"}
+ALLOWED_TYPES = {"str", "int", "float", "bool", "dict", "list", "path", "raw"}
 
 
 def load(path: pathlib.Path) -> Any:
@@ -56,7 +56,7 @@ def test_argument_specs_match_the_role_defaults(role: str) -> None:
 def test_defaults_have_the_types_of_their_options(role: str) -> None:
     """Ansible's validator must accept the defaults unchanged. It would convert a default of the wrong type."""
     options = specs(role)["main"]["options"]
-    assert {option["type"] for option in options.values()} <= SUBSET
+    assert {option["type"] for option in options.values()} <= ALLOWED_TYPES
     values = {name: value for name, value in defaults(role).items() if value is not None}
     arguments = {**values, **{name: "/x" for name, option in options.items() if option.get("required")}}
     result = ArgumentSpecValidator(options).validate(arguments)
@@ -96,12 +96,12 @@ def test_every_option_is_used(role: str) -> None:
     files.append(ROOT / "plugins" / "plugin_utils" / "operation" / "run_state.py")
     # The schemas name the variables for optional features of a build. Every version is read as `<role>_version`.
     files += (ROOT / "plugins" / "plugin_utils" / "schema" / "versions").glob("*.yml")
-    used = "\n".join(path.read_text(encoding="utf-8") for path in files)
+    source_text = "\n".join(path.read_text(encoding="utf-8") for path in files)
     # Read as `<role>_group`.
     names = set(specs(role)["main"]["options"]) - {role + "_group", role + "_version"}
     if role in TABLE:
         names -= {row.name for row in variables(role).values() if row.key}
-    assert [name for name in names if not re.search(r"\b%s\b" % name, used)] == []
+    assert [name for name in names if not re.search(r"\b%s\b" % name, source_text)] == []
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -151,6 +151,7 @@ def test_the_options_of_an_action_match_its_documentation(name: str) -> None:
     for fragment in documentation.get("extends_documentation_fragment", ()):
         text = importlib.import_module("ansible_collections.horaedb.cluster.plugins.doc_fragments." + fragment.split(".")[-1])
         documented.update(yaml.safe_load(text.ModuleDocFragment.DOCUMENTATION)["options"])
-    assert {option: {key: value for key, value in body.items() if key not in ("description", "version_added")} for option, body in documented.items()} == declared
+    prose_keys = ("description", "version_added")
+    assert {option: {key: value for key, value in body.items() if key not in prose_keys} for option, body in documented.items()} == declared
     yaml.safe_load(texts["EXAMPLES"])
     yaml.safe_load(texts["RETURN"])

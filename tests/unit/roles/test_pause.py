@@ -32,7 +32,7 @@ def tasks(folder: pathlib.Path) -> list[dict[str, object]]:
 
 
 @contextmanager
-def at_a_terminal(folder: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
+def playbook_in_terminal(folder: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
     play = {"hosts": "all", "gather_facts": False, "serial": 1, "tasks": tasks(folder)}
     (folder / "play.yml").write_text(yaml.safe_dump([play]))
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": dict.fromkeys(HOSTS), "vars": VARIABLES}}))
@@ -53,10 +53,10 @@ def at_a_terminal(folder: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
             process.kill()
 
 
-def converse(process: subprocess.Popen[bytes], keys: bytes, words: str) -> None:
+def send_until(process: subprocess.Popen[bytes], keys: bytes, expected_text: str) -> None:
     """Send `keys` after each second of silence, until the process prints `words` or exits. Ansible drops input that arrives before it listens."""
     output, deadline = b"", time.monotonic() + 60
-    while not words or words.encode() not in output:
+    while not expected_text or expected_text.encode() not in output:
         assert process.stdin and process.stdout
         while not select.select([process.stdout], [], [], 1)[0]:
             assert time.monotonic() < deadline, output.decode()
@@ -65,18 +65,18 @@ def converse(process: subprocess.Popen[bytes], keys: bytes, words: str) -> None:
         if not (chunk := os.read(process.stdout.fileno(), 4096)):
             break
         output += chunk
-    assert words.encode() in output, output.decode()
+    assert expected_text.encode() in output, output.decode()
 
 
 @pytest.mark.parametrize(
-    ("keys", "rc", "touched"), [([b"\r"], 0, HOSTS), ([b"\x03", b"a"], 1, HOSTS[:1])], ids=["go on", "stop here"]
+    ("keys", "rc", "touched"), [([b"\r"], 0, HOSTS), ([b"\x03", b"a"], 1, HOSTS[:1])], ids=["continue", "abort"]
 )
 def test_the_next_host_waits_until_the_operator_has_answered(tmp_path: pathlib.Path, keys: list[bytes], rc: int, touched: tuple[str, ...]) -> None:
     """The first host doesn't wait, and Ctrl+C followed by A stops the run."""
-    with at_a_terminal(tmp_path) as process:
-        converse(process, b"", QUESTION)
+    with playbook_in_terminal(tmp_path) as process:
+        send_until(process, b"", QUESTION)
         assert [host for host in HOSTS if (tmp_path / host).exists()] == ["one"]
         for key, answer in zip(keys, ["'A' to abort"] * (len(keys) - 1) + [""]):
-            converse(process, key, answer)
+            send_until(process, key, answer)
         assert bool(process.wait(60)) == bool(rc)
     assert tuple(host for host in HOSTS if (tmp_path / host).exists()) == touched

@@ -17,8 +17,8 @@ from jinja2 import nodes
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 FILTERS = {"int": "int", "float": "float", "bool": "bool"}
 # For paths on hosts. A path on the controller may need more than normpath.
-OF_ROLES = {**FILTERS, "path": "normpath"}
-BARE = ("when", "failed_when", "changed_when", "until", "that")
+ROLE_FILTERS = {**FILTERS, "path": "normpath"}
+CONDITION_KEYS = ("when", "failed_when", "changed_when", "until", "that")
 FILES = [
     path
     for folder in ("roles", "playbooks")
@@ -27,16 +27,16 @@ FILES = [
 ]
 
 
-def needed() -> dict[str, str]:
+def required_filters() -> dict[str, str]:
     """The filter that each variable needs."""
-    roles = {name: OF_ROLES.get(option["type"], "") for role in (*MEMBER_ROLES, *NODE_ROLES) for name, option in options(role).items()}
+    roles = {name: ROLE_FILTERS.get(option["type"], "") for role in (*MEMBER_ROLES, *NODE_ROLES) for name, option in options(role).items()}
     return {**roles, **{name: FILTERS.get(option["type"], "") for name, option in INPUTS.items()}}
 
 
 def templates(value: Any, bare: bool = False) -> Iterator[str]:
     if isinstance(value, Mapping):
         for key, item in value.items():
-            yield from templates(item, key in BARE)
+            yield from templates(item, key in CONDITION_KEYS)
     elif isinstance(value, list):
         for item in value:
             yield from templates(item, bare)
@@ -44,17 +44,17 @@ def templates(value: Any, bare: bool = False) -> Iterator[str]:
         yield "{{ %s }}" % value if bare else value
 
 
-def unconverted(template: str, filters: Mapping[str, str]) -> Iterator[str]:
+def unconverted_variables(template: str, filters: Mapping[str, str]) -> Iterator[str]:
     """Variables that the template uses without their filter."""
 
-    def walk(node: nodes.Node, wanted: Mapping[int, str]) -> Iterator[str]:
-        if isinstance(node, nodes.Name) and filters.get(node.name) and wanted.get(id(node)) != filters[node.name]:
+    def walk(node: nodes.Node, applied_filters: Mapping[int, str]) -> Iterator[str]:
+        if isinstance(node, nodes.Name) and filters.get(node.name) and applied_filters.get(id(node)) != filters[node.name]:
             yield node.name
         for child in node.iter_child_nodes():
-            inner = dict(wanted)
+            inner = dict(applied_filters)
             if isinstance(node, nodes.Filter) and child is node.node:
                 # `default` passes the value on to the next filter.
-                inner[id(child)] = wanted.get(id(node), "") if node.name == "default" else node.name
+                inner[id(child)] = applied_filters.get(id(node), "") if node.name == "default" else node.name
             elif isinstance(node, nodes.Test) and node.name == "defined" and isinstance(child, nodes.Name):
                 inner[id(child)] = filters.get(child.name, "")
             yield from walk(child, inner)
@@ -67,11 +67,11 @@ def test_every_number_boolean_and_path_is_converted(path: pathlib.Path) -> None:
     """Otherwise `horaedb_stop_timeout + 30` can fail for a host after other hosts were already restarted."""
     text = path.read_text(encoding="utf-8")
     sources = [text] if path.suffix == ".j2" else list(templates(yaml.safe_load(text)))
-    assert sorted({name for template in sources for name in unconverted(template, needed())}) == []
+    assert sorted({name for template in sources for name in unconverted_variables(template, required_filters())}) == []
 
 
 @pytest.mark.parametrize(
-    ("template", "found"),
+    ("template", "expected"),
     [
         ("{{ port + 1 }}", ["port"]),
         ("{{ port | int + 1 }}", []),
@@ -81,5 +81,5 @@ def test_every_number_boolean_and_path_is_converted(path: pathlib.Path) -> None:
         ("{% if port %}x{% endif %}", ["port"]),
     ],
 )
-def test_an_expression_without_its_filter_is_detected(template: str, found: list[str]) -> None:
-    assert list(unconverted(template, {"port": "int"})) == found
+def test_an_expression_without_its_filter_is_detected(template: str, expected: list[str]) -> None:
+    assert list(unconverted_variables(template, {"port": "int"})) == expected

@@ -36,11 +36,9 @@ def test_etcdctl_can_restore_a_saved_snapshot(tmp_path: pathlib.Path) -> None:
     assert b"/horaedb/canary" in (tmp_path / "restored" / "member" / "snap" / "db").read_bytes()
 
 
-
-
-@pytest.mark.parametrize("sent", [b"", b"x" * 20, b"x" * 5000])
-def test_an_incomplete_snapshot_is_refused_and_leaves_no_file(tmp_path: pathlib.Path, sent: bytes) -> None:
-    line = json.dumps({"result": {"remaining_bytes": "0", "blob": base64.b64encode(sent).decode()}}).encode() + b"\n"
+@pytest.mark.parametrize("content", [b"", b"x" * 20, b"x" * 5000])
+def test_an_incomplete_snapshot_is_refused_and_leaves_no_file(tmp_path: pathlib.Path, content: bytes) -> None:
+    line = json.dumps({"result": {"remaining_bytes": "0", "blob": base64.b64encode(content).decode()}}).encode() + b"\n"
     server = Server(lambda _method, _path, _body: (200, line))
     try:
         with pytest.raises(etcd_snapshot.CorruptSnapshot, match="aren't a whole snapshot"):

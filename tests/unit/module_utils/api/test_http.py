@@ -44,7 +44,7 @@ def serve():
 
 
 @pytest.mark.parametrize(
-    ("url", "why"),
+    ("url", "message"),
     [
         ("http://127.0.0.1:{closed}/", "connection refused"),
         ("https://127.0.0.1:1/", "not an http:// address"),
@@ -52,9 +52,9 @@ def serve():
         ("nonsense", "not an http:// address"),
     ],
 )
-def test_a_closed_port_or_invalid_url_is_unreachable(url, why):
+def test_a_closed_port_or_invalid_url_is_unreachable(url, message):
     url = url.replace("{closed}", str(refused_port()))
-    with pytest.raises(Unreachable, match=why) as caught:
+    with pytest.raises(Unreachable, match=message) as caught:
         Client(2).get(url)
     assert caught.value.url == url
 
@@ -73,10 +73,10 @@ def test_a_truncated_response_counts_as_unreachable():
     with socket.create_server(("127.0.0.1", 0)) as listener:
 
         def answer():
-            wire, _address = listener.accept()
-            with wire:
-                wire.recv(4096)
-                wire.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n{")
+            connection, _address = listener.accept()
+            with connection:
+                connection.recv(4096)
+                connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n{")
 
         thread = threading.Thread(target=answer, daemon=True)
         thread.start()
@@ -90,11 +90,11 @@ def test_a_trickle_of_bytes_does_not_extend_the_timeout():
     stop = threading.Event()
 
     def trickle():
-        wire, _address = listener.accept()
-        wire.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n")
+        connection, _address = listener.accept()
+        connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n")
         while not stop.wait(0.05):
-            wire.sendall(b".")
-        wire.close()
+            connection.sendall(b".")
+        connection.close()
 
     thread = threading.Thread(target=trickle, daemon=True)
     thread.start()
@@ -109,13 +109,13 @@ def test_a_trickle_of_bytes_does_not_extend_the_timeout():
 
 def test_all_requests_of_a_client_share_one_timeout(serve):
     url, server = serve(200, {})
-    budget = Client(0.3)
+    client = Client(0.3)
     server.hang = True
     with pytest.raises(Unreachable):
-        budget.get(url)
+        client.get(url)
     began = time.monotonic()
     with pytest.raises(Unreachable):
-        budget.get(url)
+        client.get(url)
     assert time.monotonic() - began < 0.25
 
 
@@ -123,9 +123,9 @@ def test_a_server_with_another_protocol_is_unreachable():
     listener = socket.create_server(("127.0.0.1", 0))
 
     def greet():
-        wire, _address = listener.accept()
-        wire.sendall(b"SSH-2.0-OpenSSH_9.2\r\n")
-        wire.close()
+        connection, _address = listener.accept()
+        connection.sendall(b"SSH-2.0-OpenSSH_9.2\r\n")
+        connection.close()
 
     thread = threading.Thread(target=greet, daemon=True)
     thread.start()
@@ -149,7 +149,7 @@ def test_proxies_of_the_environment_are_ignored(serve, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("status", "body", "why"),
+    ("status", "body", "message"),
     [
         (
             500,
@@ -162,13 +162,13 @@ def test_proxies_of_the_environment_are_ignored(serve, monkeypatch):
         (200, b"", "isn't JSON"),
     ],
 )
-def test_the_error_text_of_a_daemon_is_reported(status, body, why):
-    with pytest.raises(BadAnswer, match=why) as caught:
+def test_the_error_text_of_a_daemon_is_reported(status, body, message):
+    with pytest.raises(BadAnswer, match=message) as caught:
         Answer("http://192.0.2.11:8080/x", status, body).json()
     assert caught.value.status == status
 
 
-EXISTS = (
+TABLE_EXISTS_ERROR = (
     "Internal err:Rpc error, code:500, err:Query failed, err:Failed to execute plan. Caused by: Internal error, msg:Failed to execute interpreter, "
     "err:Failed to create table, msg:failed to create table by meta client, req:CreateTableRequest { "
     + "options: {}, " * 40
@@ -179,11 +179,11 @@ EXISTS = (
 def test_the_cause_at_the_end_of_a_long_chain_is_kept():
     """HoraeDB puts the cause at the end of its error, so shortening must keep the end."""
     with pytest.raises(BadAnswer) as caught:
-        Answer("http://192.0.2.21:5440/sql", 400, json.dumps({"code": 400, "message": EXISTS}).encode()).json()
+        Answer("http://192.0.2.21:5440/sql", 400, json.dumps({"code": 400, "message": TABLE_EXISTS_ERROR}).encode()).json()
     message = str(caught.value)
     assert message.endswith("msg:table shard already exists: (#500)table already exists, cause:<nil>.")
     assert "HTTP 400: Internal err:Rpc error, code:500, err:Query failed" in message
-    assert len(message) < 600 < len(EXISTS)
+    assert len(message) < 600 < len(TABLE_EXISTS_ERROR)
 
 
 def test_stack_traces_are_removed():
@@ -258,10 +258,10 @@ def test_a_connection_is_reused_and_replaced_after_a_restart(body):
     def answer_twice_on_two_connections():
         with listener:
             for _connection in range(2):
-                with listener.accept()[0] as wire:
+                with listener.accept()[0] as connection:
                     for _request in range(2):
-                        wire.recv(4096)
-                        wire.sendall(b"HTTP/1.1 200 OK\r\n" + body)
+                        connection.recv(4096)
+                        connection.sendall(b"HTTP/1.1 200 OK\r\n" + body)
 
     thread = threading.Thread(target=answer_twice_on_two_connections, daemon=True)
     thread.start()
@@ -270,7 +270,7 @@ def test_a_connection_is_reused_and_replaced_after_a_restart(body):
     assert pytest.raises(Unreachable, daemon.call, "GET", "/").value.not_listening
 
 
-def test_at_once_does_not_wait_for_hung_jobs():
+def test_run_parallel_does_not_wait_for_hung_jobs():
     release = threading.Event()
     began = time.monotonic()
     results = http.run_parallel({"slow": lambda: release.wait(20), "quick": lambda: True}, 0.1)
@@ -279,6 +279,6 @@ def test_at_once_does_not_wait_for_hung_jobs():
     release.set()
 
 
-def test_at_once_raises_the_exception_of_a_job():
+def test_run_parallel_raises_the_exception_of_a_job():
     with pytest.raises(ZeroDivisionError):
         http.run_parallel({"a": lambda: 1 // 0}, 1)

@@ -28,11 +28,11 @@ def test_without_a_timeout_the_caller_waits_for_the_lock(tmp_path: pathlib.Path)
             order.append("second")
 
     with locked(path):
-        other = threading.Thread(target=wait)
-        other.start()
-        other.join(0.3)
+        waiter = threading.Thread(target=wait)
+        waiter.start()
+        waiter.join(0.3)
         order.append("first")
-    other.join(5)
+    waiter.join(5)
     assert order == ["first", "second"]
 
 
@@ -44,12 +44,12 @@ def test_a_waiter_locks_a_new_file_if_the_holder_deleted_it(tmp_path: pathlib.Pa
             is_current_file.append(os.path.samestat(os.fstat(descriptor), path.stat()))
 
     with locked(str(path)):
-        other = threading.Thread(target=wait)
-        other.start()
-        other.join(0.3)
+        waiter = threading.Thread(target=wait)
+        waiter.start()
+        waiter.join(0.3)
         path.unlink()
         path.parent.rmdir()
-    other.join(5)
+    waiter.join(5)
     assert is_current_file == [True]
 
 

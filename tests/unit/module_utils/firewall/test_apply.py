@@ -118,9 +118,9 @@ def test_other_firewalls_are_never_opened_to_all_sources_by_default(host):
 
 
 def test_ufw_gets_the_new_rules_before_it_loses_the_old_ones(host):
-    own = "### tuple ### allow tcp 12379 0.0.0.0/0 any 192.0.2.11 horaedb-meta-0000abcd - in\n"
-    operators = "### tuple ### allow tcp 1 ::/0 any ::/0 horaedb-mine - in\n"
-    host.put("/etc/ufw/user.rules", own + operators)
+    collection_rule = "### tuple ### allow tcp 12379 0.0.0.0/0 any 192.0.2.11 horaedb-meta-0000abcd - in\n"
+    operator_rule = "### tuple ### allow tcp 1 ::/0 any ::/0 horaedb-mine - in\n"
+    host.put("/etc/ufw/user.rules", collection_rule + operator_rule)
     changes = Changes(host, False)
     ufw.install(changes, Ruleset.from_dict({"rules": [META], "addresses": ADDRESSES}))
     assert [step.split()[1] for step in changes.steps] == ["allow", "allow", "delete", ufw.PROFILES]

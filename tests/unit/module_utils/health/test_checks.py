@@ -9,12 +9,12 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import ass
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment
 
 
-def judge(world, **options):
+def find_problems(world, **options):
     topology = world.topology
     return checks.problems(topology, observe(topology, timeout=1.0), **options)
 
 
-def remember(world, shards=None):
+def write_record(world, shards=None):
     """Write the assignment record from the current shard map, or from `shards`."""
     record = Assignment("defaultCluster", world.topology_type, shards or dict(world.view), tuple(n.name for n in world.nodes.values()))
     world.kv[assignment.key("defaultCluster")] = (record.to_json(), 7)
@@ -28,7 +28,7 @@ def remap(world, shard, name):
     world.view = [(s, name if s == shard else n) for s, n in world.view]
 
 
-def drop(world, host, *shards):
+def drop_shards(world, host, *shards):
     for shard in shards:
         del world.nodes[host].shards[shard]
 
@@ -42,7 +42,7 @@ CASES = {
         lambda w: setattr(w.members["meta3"], "healthy", False),
         [("member", "member meta3 (127.0.0.1:{meta3}) isn't healthy: ")],
     ),
-    "a member's etcd says with status 200 that it isn't healthy": (
+    "a member's etcd reports unhealthy with status 200": (
         lambda w: setattr(w.members["meta3"], "alarmed", True),
         [("member", "/health reports that it isn't healthy: {{")],
     ),
@@ -58,11 +58,11 @@ CASES = {
         lambda w: setattr(w.members["meta3"], "names", "meta2"),
         [("follower", "member meta3 ")],
     ),
-    "a member that can't read who leads": (
+    "a member can't read the leader key": (
         lambda w: setattr(w.members["meta3"], "names", ""),
         [("follower", "member meta3 ")],
     ),
-    "a member nobody knows": (
+    "a member is not in the inventory": (
         lambda w: w.foreign_members.append({"ID": "255", "name": "stranger"}),
         [("stranger", "etcd has stranger (id ff), which isn't a member in the inventory")],
     ),
@@ -89,39 +89,39 @@ CASES = {
         lambda w: w.clusters[0].update(Name="other"),
         [("cluster", "HoraeMeta has no cluster defaultCluster (it has: other)")],
     ),
-    "other number of shards": (
+    "another number of shards": (
         lambda w: w.clusters[0].update(ShardTotal=9),
         [
             ("cluster", "cluster defaultCluster was created with 9 shards, but the inventory has 8"),
             ("shard", "shard 8 is mapped to no data node"),
         ],
     ),
-    "the view can't be read": (
+    "the shard map can't be read": (
         lambda w: w.broken.update({"/api/v1/getNodeShards": (500, {"status": "error", "error": "no"})}),
         [("cluster", "/api/v1/getNodeShards answered HTTP 500: no")],
     ),
-    "a shard is mapped to nobody": (
-        lambda w: (unmap(w, 1, 4), drop(w, "db2", 1, 4)),
+    "shards are unmapped": (
+        lambda w: (unmap(w, 1, 4), drop_shards(w, "db2", 1, 4)),
         [("shard", "shards 1, 4 are mapped to no data node")],
     ),
     "the mapping is lost while all nodes serve": (
         lambda w: unmap(w, 1, 4),
         [("shard", "shards 1, 4 are mapped to no data node, although data node db2 ({db2}) has it")],
     ),
-    "nine entries for eight": (
+    "a shard is mapped twice": (
         lambda w: w.view.append((3, w.nodes["db3"].name)),
         [("shard", "shard 3 is mapped 2 times: to db1 ({db1}), db3 ({db3})")],
     ),
-    "a shard too many": (
+    "a shard beyond the total": (
         lambda w: w.view.append((8, w.nodes["db3"].name)),
         [("shard", "shard 8 is known to HoraeMeta, but the cluster has only 8 shards")],
     ),
-    "the view names a stranger": (
-        lambda w: (remap(w, 3, "192.0.2.99:8831"), drop(w, "db1", 3)),
+    "a shard is mapped to an unknown node": (
+        lambda w: (remap(w, 3, "192.0.2.99:8831"), drop_shards(w, "db1", 3)),
         [("shard", "shard 3 is mapped to 192.0.2.99:8831, which isn't a data node in the inventory")],
     ),
     "the node doesn't have its shard": (
-        lambda w: drop(w, "db1", 3),
+        lambda w: drop_shards(w, "db1", 3),
         [("shard", "shard 3 is mapped to data node db1 ({db1}), which doesn't have it")],
     ),
     "the node is opening its shard": (
@@ -140,16 +140,16 @@ CASES = {
         lambda w: w.diagnose.update(unreadyShards={"3": {"nodeName": "n1", "status": "partialOpen"}}),
         [("shard", "shard 3 is partialOpen on n1, according to HoraeMeta")],
     ),
-    "forgotten": (
-        lambda w: (remember(w), unmap(w, 1, 4), drop(w, "db2", 1, 4)),
+    "shards are forgotten": (
+        lambda w: (write_record(w), unmap(w, 1, 4), drop_shards(w, "db2", 1, 4)),
         [("forgotten", "shards 1, 4 are forgotten: mapped to no data node; by the record the data is on db2 ({db2}).")],
     ),
-    "forgotten while served": (
-        lambda w: (remember(w), unmap(w, 1)),
+    "a served shard is forgotten": (
+        lambda w: (write_record(w), unmap(w, 1)),
         [("forgotten", "shard 1 is forgotten: mapped to no data node, although data node db2 ({db2}) has it; by the record")],
     ),
-    "mapped away from its data": (
-        lambda w: remember(w, {**dict(w.view), 3: w.nodes["db2"].name}),
+    "a shard is mapped away from its data": (
+        lambda w: write_record(w, {**dict(w.view), 3: w.nodes["db2"].name}),
         [("forgotten", "shard 3 is mapped to data node db1 ({db1}), but by the record the data is on db2 ({db2}). Repair")],
     ),
     "a record that can't be read": (
@@ -161,12 +161,12 @@ CASES = {
 
 @pytest.mark.parametrize("case", CASES)
 def test_each_defect_is_reported_with_its_kind_and_message(world, case):
-    break_it, expected = CASES[case]
+    inject_fault, expected = CASES[case]
     labels = {host: node.name for host, node in world.nodes.items()}
     labels.update({host: str(member.api.port) for host, member in world.members.items()})
     topology = world.topology
     assert checks.problems(topology, observe(topology, timeout=1.0)) == []
-    break_it(world)
+    inject_fault(world)
     problems = checks.problems(topology, observe(topology, timeout=1.0))
     assert [problem.kind for problem in problems] == [kind for kind, _text in expected]
     for problem, (_kind, text) in zip(problems, expected):
@@ -185,18 +185,18 @@ def test_an_empty_shard_map_is_reported_with_the_required_node_count(world):
     world.view = []
     for node in world.nodes.values():
         node.shards = {}
-    assert [str(p) for p in judge(world)] == [
+    assert [str(p) for p in find_problems(world)] == [
         "shards 0, 1, 2, 3, 4, 5, 6, 7 are mapped to no data node; HoraeMeta assigns the first shards once 3 data nodes have registered"
     ]
 
 
 def test_a_dynamic_cluster_accepts_moved_shards_and_suggests_a_leadership_move(make_world):
     world = make_world(topology_type="dynamic")
-    remember(world, {**dict(world.view), 3: world.nodes["db2"].name})
-    assert judge(world) == []
+    write_record(world, {**dict(world.view), 3: world.nodes["db2"].name})
+    assert find_problems(world) == []
     unmap(world, 1)
-    assert [p.kind for p in judge(world)] == [checks.SHARD]
-    assert "state=moved" in judge(world)[0].text
+    assert [p.kind for p in find_problems(world)] == [checks.SHARD]
+    assert "state=moved" in find_problems(world)[0].text
 
 
 @pytest.mark.parametrize(
@@ -213,19 +213,19 @@ def test_a_dynamic_cluster_accepts_moved_shards_and_suggests_a_leadership_move(m
     ],
 )
 def test_differences_from_the_expected_shards_are_reported(world, expect, texts):
-    problems = judge(world, expect=expect)
+    problems = find_problems(world, expect=expect)
     assert len(problems) == len(texts)
     for problem, text in zip(problems, texts):
         assert text.format(**{host: node.name for host, node in world.nodes.items()}) in problem.text
 
 
 @pytest.mark.parametrize(
-    "break_it", [lambda w: w.nodes["db2"].stop(), lambda w: w.nodes["db2"].shards.update({1: "Opening"}), lambda w: drop(w, "db2", 1)]
+    "inject_fault", [lambda w: w.nodes["db2"].stop(), lambda w: w.nodes["db2"].shards.update({1: "Opening"}), lambda w: drop_shards(w, "db2", 1)]
 )
-def test_problems_of_the_node_to_be_restarted_are_ignored(world, break_it):
+def test_problems_of_the_node_to_be_restarted_are_ignored(world, inject_fault):
     world.diagnose.update(unregisteredShards=[1])
     topology = world.topology
-    break_it(world)
+    inject_fault(world)
     observation = observe(topology, timeout=1.0)
     assert checks.problems(topology, observation)
     assert checks.problems(topology, observation, without="db2") == []
@@ -233,7 +233,7 @@ def test_problems_of_the_node_to_be_restarted_are_ignored(world, break_it):
 
 
 def test_forgotten_shards_of_the_node_to_be_restarted_are_still_reported(world):
-    remember(world)
+    write_record(world)
     unmap(world, 1)
-    drop(world, "db2", 1)
-    assert [p.kind for p in judge(world, without="db2")] == [checks.FORGOTTEN]
+    drop_shards(world, "db2", 1)
+    assert [p.kind for p in find_problems(world, without="db2")] == [checks.FORGOTTEN]

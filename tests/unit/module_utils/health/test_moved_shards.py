@@ -13,39 +13,39 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.verification impor
 from tests.unit.helpers.cluster_world import World
 
 
-def recorded(world: World) -> None:
+def write_record(world: World) -> None:
     observation = observe(world.topology)
     assert verify.assignment_of(world.topology, observation).shards
     verify.write_record(world.topology, observation, verify.assignment_of(world.topology, observation), 1.0)
 
 
-def give(world: World, shard: int, new: str) -> None:
+def move_shard(world: World, shard: int, new_host: str) -> None:
     """Move a shard to another data node, as HoraeMeta does."""
-    [old] = [node for node in world.nodes.values() if shard in node.shards]
-    world.nodes[new].shards[shard] = old.shards.pop(shard)
-    world.view = [(number, world.nodes[new].name if number == shard else name) for number, name in world.view]
+    [old_node] = [node for node in world.nodes.values() if shard in node.shards]
+    world.nodes[new_host].shards[shard] = old_node.shards.pop(shard)
+    world.view = [(number, world.nodes[new_host].name if number == shard else name) for number, name in world.view]
 
 
-@pytest.mark.parametrize(("kind", "found"), [("dynamic", ("db1",)), ("static", ())])
-def test_a_node_that_lost_a_shard_is_a_former_owner_if_dynamic(make_world: Callable[..., World], kind: str, found: tuple[str, ...]) -> None:
+@pytest.mark.parametrize(("topology_type", "expected"), [("dynamic", ("db1",)), ("static", ())])
+def test_a_node_that_lost_a_shard_is_a_former_owner_if_dynamic(make_world: Callable[..., World], topology_type: str, expected: tuple[str, ...]) -> None:
     """Rows are lost unless the node is restarted before the shard returns to it."""
-    world = make_world(topology_type=kind)
+    world = make_world(topology_type=topology_type)
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
-    recorded(world)
+    write_record(world)
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
-    give(world, 0, "db2")
-    assert moved_shards.former_owners(world.topology, observe(world.topology)) == found
+    move_shard(world, 0, "db2")
+    assert moved_shards.former_owners(world.topology, observe(world.topology)) == expected
 
 
 def test_temporary_shard_owners_stay_recorded_until_they_are_restarted(make_world: Callable[..., World]) -> None:
     """The shard map looks unchanged, but rows are lost if a shard returns to a process that held it while its data node was down."""
     world = make_world(topology_type="dynamic", nodes=3)
     topology = world.topology
-    recorded(world)
+    write_record(world)
     moved_shards.note_return(topology, ["db1", "new"], 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db2", "db3")
     # The next final test finds the same shard map and writes the record again.
-    recorded(world)
+    write_record(world)
     moved_shards.note_restart(topology, "db2", 1.0)
     assert moved_shards.former_owners(topology, observe(topology)) == ("db3",)
     # db3 has a new process. The other running processes had its shards.
@@ -57,7 +57,7 @@ def test_temporary_shard_owners_stay_recorded_until_they_are_restarted(make_worl
 def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(make_world: Callable[..., World], returned: list[str]) -> None:
     """Otherwise all nodes would be restarted again after stop.yml, or after a data node has joined."""
     world = make_world(topology_type="dynamic", nodes=3)
-    recorded(world)
+    write_record(world)
     [*_, last] = world.topology.nodes
     topology = replace(world.topology, nodes=(*world.topology.nodes, replace(last, host="db4", server_addr="192.0.2.24")))
     moved_shards.note_return(topology if "db4" in returned else world.topology, returned, 1.0)
@@ -67,7 +67,7 @@ def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(make_world: Call
 def test_the_former_owners_of_a_replaced_node_are_found(make_world: Callable[..., World]) -> None:
     """A replaced or moved data node takes shards from other processes, which must then be restarted."""
     world = make_world(topology_type="dynamic", nodes=3)
-    recorded(world)
+    write_record(world)
     [first, *others] = world.topology.nodes
     topology = replace(world.topology, nodes=(replace(first, server_addr="192.0.2.99"), *others))
     moved_shards.note_return(topology, ["db1"], 1.0)
@@ -78,14 +78,14 @@ def test_the_settled_check_waits_until_a_new_node_has_a_shard(make_world: Callab
     """A run must not end before the shards of a new data node have moved to it."""
     world = make_world(topology_type="dynamic", nodes=3)
     for shard in (2, 5):
-        give(world, shard, "db1")
+        move_shard(world, shard, "db1")
     topology = world.topology
     world.nodes["db3"].shards.clear()
-    without = replace(topology, nodes=topology.nodes[:2])
-    verify.write_record(without, observe(without), verify.assignment_of(without, observe(without)), 1.0)
+    without_db3 = replace(topology, nodes=topology.nodes[:2])
+    verify.write_record(without_db3, observe(without_db3), verify.assignment_of(without_db3, observe(without_db3)), 1.0)
     assert moved_shards.joining(topology, observe(topology)) == ("db3",)
     with pytest.raises(verify.Failed, match="data node db3 has joined, but has no shard yet"):
         verify.passed(verify.Gate(topology, settled=True), 0.3, 1, 0.05)
     assert verify.passed(verify.Gate(topology), 0.3, 1, 0.05).notes == ()
-    give(world, 0, "db3")
+    move_shard(world, 0, "db3")
     assert verify.passed(verify.Gate(topology, settled=True), 0.3, 1, 0.05).notes == ()

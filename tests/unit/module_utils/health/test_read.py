@@ -39,11 +39,11 @@ def test_a_healthy_cluster_is_read_completely(world):
 
 def test_a_leader_outside_the_inventory_is_reported_by_its_etcd_name(world):
     """If its leader was removed from the inventory, a running cluster must not be treated as down and changed."""
-    without = replace(world.topology, members=world.topology.members[1:])
-    observation = observe(without, identify=True)
+    without_leader = replace(world.topology, members=world.topology.members[1:])
+    observation = observe(without_leader, identify=True)
     assert (observation.leader, observation.lives, observation.cluster) == ("name-meta1", True, None)
     assert [member.name for member in observation.etcd_members] == ["name-meta1", "name-meta2", "name-meta3"]
-    assert any("name-meta1" in str(problem) for problem in checks.problems(without, observation))
+    assert any("name-meta1" in str(problem) for problem in checks.problems(without_leader, observation))
 
 
 def test_settling_waits_for_the_successor_of_a_dead_leader(world, monkeypatch):
@@ -104,9 +104,9 @@ def test_unresponsive_daemons_do_not_prevent_reading_the_other_daemons(world):
     assert [n.reachable for n in observation.nodes] == [True, False, True]
 
 
-@pytest.mark.parametrize(("empty", "names"), [(0, ("defaultCluster",)), (2, ("defaultCluster",)), (99, ())])
-def test_the_request_is_repeated_after_an_empty_list(world, empty, names):
-    world.empty_lists = empty
+@pytest.mark.parametrize(("empty_responses", "names"), [(0, ("defaultCluster",)), (2, ("defaultCluster",)), (99, ())])
+def test_the_request_is_repeated_after_an_empty_list(world, empty_responses, names):
+    world.empty_lists = empty_responses
     assert observe(world.topology).cluster.names == names
 
 
@@ -120,15 +120,15 @@ def test_a_member_without_quorum_is_ignored(world):
     assert "HTTP 503" in observation.members[2].errors[0]
 
 
-@pytest.mark.parametrize("names", ["meta3", ""])
-def test_a_follower_does_not_determine_the_leader(world, names):
+@pytest.mark.parametrize("reported_leader", ["meta3", ""])
+def test_a_follower_does_not_determine_the_leader(world, reported_leader):
     """A member with outdated addresses can't read the leader key. That must not hide a healthy leader."""
-    world.members["meta2"].names = names
+    world.members["meta2"].names = reported_leader
     observation = observe(world.topology)
     assert observation.leader == "meta1"
     assert observation.cluster is not None
     # A member that can't read the leader key reports none permanently, and isn't waited for.
-    assert observation.electing(world.topology) == bool(names)
+    assert observation.electing(world.topology) == bool(reported_leader)
 
 
 def test_a_leader_is_reported_only_if_etcd_agrees(world):
@@ -171,7 +171,7 @@ def test_null_collections_from_go_are_read_as_empty(world):
 
 
 @pytest.mark.parametrize(
-    ("text", "why"),
+    ("text", "message"),
     [
         ("nonsense", "isn't a record"),
         ("[]", "isn't a record"),
@@ -180,13 +180,13 @@ def test_null_collections_from_go_are_read_as_empty(world):
         ('{"version": 1, "cluster": "c", "topology_type": "static", "shards": {"x": "y"}, "nodes": []}', "isn't a record"),
     ],
 )
-def test_an_unreadable_record_is_reported_as_an_error(world, text, why):
+def test_an_unreadable_record_is_reported_as_an_error(world, text, message):
     key = assignment.key("defaultCluster")
     world.kv[key] = (text, 5)
     cluster = observe(world.topology).cluster
     assert cluster.record is None
     assert cluster.record_revision == 5
-    assert why in cluster.record_errors[0]
+    assert message in cluster.record_errors[0]
     assert key in cluster.record_errors[0]
 
 
@@ -211,6 +211,6 @@ def test_a_node_is_read_at_its_former_port_until_its_restart(world):
     assert [(n.reachable, n.ok, n.grpc, n.version) for n in observe(replace(world.topology, nodes=nodes), identify=True).nodes] == [
         (n.reachable, n.ok, n.grpc, n.version) for n in observe(world.topology, identify=True).nodes
     ]
-    gone = tuple(replace(node, former_http_port=closed_port) for node in nodes)
-    silent = observe(replace(world.topology, nodes=gone)).nodes[0]
-    assert not silent.reachable and ":%d" % closed_port in silent.errors[0]
+    unreachable_nodes = tuple(replace(node, former_http_port=closed_port) for node in nodes)
+    silent_node = observe(replace(world.topology, nodes=unreachable_nodes)).nodes[0]
+    assert not silent_node.reachable and ":%d" % closed_port in silent_node.errors[0]

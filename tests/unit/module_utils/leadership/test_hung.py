@@ -21,35 +21,35 @@ from tests.unit.helpers.cluster_world import SWALLOWED
 
 
 @pytest.fixture(autouse=True)
-def short(monkeypatch):
+def short_timeouts(monkeypatch):
     """Use timeouts that are long enough for a loaded machine and short enough for a test."""
     monkeypatch.setattr(read, "ROUTED_TIMEOUT", 0.4)
     monkeypatch.setattr(hung, "KEEPERS", 0.0)
 
 
-def look(world, **more):
-    return read.observe(world.topology, **more)
+def observe(world, **options):
+    return read.observe(world.topology, **options)
 
 
-def states(world):
-    return {member.host: member.state for member in look(world, nodes=()).members}
+def member_states(world):
+    return {member.host: member.state for member in observe(world, nodes=()).members}
 
 
 def test_only_the_hung_leader_counts_as_hung(world):
     """A follower forwards requests to the hung leader and looks just as dead. It must not be killed."""
     world.hangs = {"meta1"}
-    assert states(world) == {"meta1": State.HUNG, "meta2": State.WELL, "meta3": State.WELL}
+    assert member_states(world) == {"meta1": State.HUNG, "meta2": State.WELL, "meta3": State.WELL}
 
 
 def test_a_hung_former_leader_is_still_detected(world):
     """It reports itself as the leader permanently and blocks its clients, even if there is a healthy leader."""
     world.hangs, world.leader = {"meta2"}, "meta1"
-    observation = look(world)
+    observation = observe(world)
     assert (observation.hung, observation.leader, observation.member("meta1").answers) == (("meta2",), "meta1", True)
 
 
 @pytest.mark.parametrize(
-    ("broken", "state"),
+    ("inject_fault", "state"),
     [
         (lambda world: setattr(world.members["meta1"].api, "hang", True), State.DOWN),
         (lambda world: world.members["meta1"].api.stop(), State.DOWN),
@@ -58,10 +58,10 @@ def test_a_hung_former_leader_is_still_detected(world):
         (lambda world: world.broken.update({"/api/v1/clusters": (500, {"status": "error", "error": "busy"})}), State.WELL),
     ],
 )
-def test_other_member_failures_are_not_reported_as_a_hang(world, broken, state):
+def test_other_member_failures_are_not_reported_as_a_hang(world, inject_fault, state):
     world.hangs = {"meta1"} if state is State.NO_QUORUM else set()
-    broken(world)
-    assert states(world)["meta1"] is state
+    inject_fault(world)
+    assert member_states(world)["meta1"] is state
 
 
 def test_a_leader_that_answers_only_the_second_request_is_slow(world):
@@ -74,7 +74,7 @@ def test_a_leader_that_answers_only_the_second_request_is_slow(world):
         return original()
 
     world.members["meta1"].forwards_to = forwards_to
-    observation = look(world, nodes=(), cluster=False)
+    observation = observe(world, nodes=(), cluster=False)
     assert observation.member("meta1").state is State.SLOW
     assert not checks.member_problems(world.topology, observation)
 
@@ -91,54 +91,54 @@ def test_a_leader_deposed_during_the_request_does_not_count_as_hung(world):
 
     world.hangs = {"meta1"}
     world.members["meta1"].forwards_to = forwards_to
-    observation = look(world, members=["meta1"], nodes=(), cluster=False)
+    observation = observe(world, members=["meta1"], nodes=(), cluster=False)
     assert len(requests) == read.ROUTED_ASKED and not observation.hung
 
 
 def test_a_leader_that_fails_the_routed_request_is_not_ready(world):
     """A known leader name doesn't prove that the leader serves requests."""
     world.broken["/api/v1/clusters"] = (500, {"status": "error", "error": "busy"})
-    assert "hasn't answered a request" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
+    assert "hasn't answered a request" in "; ".join(map(str, checks.member_problems(world.topology, observe(world, nodes=()))))
 
 
-@pytest.mark.parametrize("none", [[], None])
-def test_a_leader_that_has_not_loaded_its_clusters_is_not_ready(world, none):
+@pytest.mark.parametrize("empty_clusters", [[], None])
+def test_a_leader_that_has_not_loaded_its_clusters_is_not_ready(world, empty_clusters):
     """After a restart, a single member is still named as the leader from its previous process.
 
     A data node that is started then dies of the member's response.
     """
-    world.broken["/api/v1/clusters"] = (200, {"status": "success", "data": none})
-    assert "meta1 is the leader, but has no cluster yet" in "; ".join(map(str, checks.member_problems(world.topology, look(world, nodes=()))))
+    world.broken["/api/v1/clusters"] = (200, {"status": "success", "data": empty_clusters})
+    assert "meta1 is the leader, but has no cluster yet" in "; ".join(map(str, checks.member_problems(world.topology, observe(world, nodes=()))))
 
 
 def test_the_hung_state_survives_a_json_round_trip(world):
     world.hangs = {"meta1"}
-    observation = look(world)
+    observation = observe(world)
     decoded = Observation.from_dict(json.loads(json.dumps(observation.to_dict())))
     assert decoded.hung == ("meta1",)
     assert decoded.member("meta1").routed is LeaderProbe.SILENT
     assert decoded.lives
 
 
-@pytest.mark.parametrize("names", ["meta2", ""])
-def test_leading_only_etcd_counts_as_hung_after_the_election_time(world, names):
+@pytest.mark.parametrize("reported_leader", ["meta2", ""])
+def test_leading_only_etcd_counts_as_hung_after_the_election_time(world, reported_leader):
     """Otherwise the deadlock of a member that stepped down goes undetected: there is no leader, yet all members look healthy."""
-    world.leader, world.etcd_leader, clock = names, "meta3", Clock()
+    world.leader, world.etcd_leader, clock = reported_leader, "meta3", Clock()
     stalls = Stalls(clock)
     for at, hangs in ((0, ()), (6, ()), (10, ()), (10.5, ("meta3",)), (20, ("meta3",))):
         clock.now = at
-        assert stalls.note(look(world, nodes=(), cluster=False)).hung == hangs
+        assert stalls.note(observe(world, nodes=(), cluster=False)).hung == hangs
     world.leader, world.etcd_leader = "meta3", ""
-    assert stalls.note(look(world, nodes=(), cluster=False)).hung == ()
+    assert stalls.note(observe(world, nodes=(), cluster=False)).hung == ()
 
 
-@pytest.mark.parametrize("names", ["meta2", ""])
-def test_a_leader_is_not_hung_because_a_follower_reports_another_leader(world, names):
+@pytest.mark.parametrize("reported_leader", ["meta2", ""])
+def test_a_leader_is_not_hung_because_a_follower_reports_another_leader(world, reported_leader):
     """A member whose host has a new address can't read the leader key. A healthy leader must not be deposed and killed for that."""
-    world.members["meta3"].names, clock = names, Clock()
+    world.members["meta3"].names, clock = reported_leader, Clock()
     cure = Cure(world.topology, clock=clock)
     for clock.now in (0, 6, 10.5, 20, 60):
-        observation = cure.judge(look(world, nodes=()))
+        observation = cure.judge(observe(world, nodes=()))
         assert (observation.hung, cure.act(observation)) == ((), None)
     assert world.moves == []
 
@@ -147,23 +147,23 @@ def test_repeated_elections_of_different_members_are_not_a_stall(world):
     clock = Clock()
     stalls = Stalls(clock)
     world.leader = "meta1"
-    for at, leads in ((0, "meta2"), (8, "meta3"), (16, "meta2"), (24, "meta3")):
-        clock.now, world.etcd_leader = at, leads
-        assert stalls.note(look(world, nodes=(), cluster=False)).hung == ()
+    for at, etcd_leader in ((0, "meta2"), (8, "meta3"), (16, "meta2"), (24, "meta3")):
+        clock.now, world.etcd_leader = at, etcd_leader
+        assert stalls.note(observe(world, nodes=(), cluster=False)).hung == ()
 
 
 def test_the_health_check_reports_the_hung_member_and_the_kill_command(world):
     world.hangs = {"meta1"}
-    problems = [str(problem) for problem in checks.problems(world.topology, look(world))]
+    problems = [str(problem) for problem in checks.problems(world.topology, observe(world))]
     assert any("meta1" in problem and "systemctl kill --signal=SIGKILL horaemeta" in problem for problem in problems)
     assert not any(problem.startswith(("member meta2", "member meta3")) for problem in problems)
 
 
 def test_reading_the_cures_needs_no_additional_etcd_request(world):
-    look(world, identify=True)
+    observe(world, identify=True)
     range_calls = [call for call in world.etcd_calls if call == "/v3/kv/range"]
     world.etcd_calls.clear()
-    look(world)
+    observe(world)
     assert len(range_calls) == len([call for call in world.etcd_calls if call == "/v3/kv/range"]) == 1
 
 
@@ -209,6 +209,7 @@ def test_a_leadership_handed_back_by_hung_members_counts_as_moved(world):
     """A re-elected leader has received no heartbeats, so an absent node needn't wait for another leader."""
     world.hangs_when_elected = 2
     assert TransferRequest(world.topology, "moved", None, 2.0).execute(20.0).after == "meta1"
+    assert world.moves[0] == ("meta1", "meta2") and world.moves[-1][1] == "meta1"
 
 
 def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
@@ -216,16 +217,16 @@ def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta1")
     cure = Cure(world.topology, 2.0)
-    assert "named meta1" in cure.act(cure.judge(look(world, nodes=(), cluster=False)))
+    assert "named meta1" in cure.act(cure.judge(observe(world, nodes=(), cluster=False)))
     assert world.revoked == [77]
-    assert cure.act(cure.judge(look(world, nodes=(), cluster=False))) is None
+    assert cure.act(cure.judge(observe(world, nodes=(), cluster=False))) is None
 
 
 def test_a_leader_key_that_names_the_etcd_leader_is_kept(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta2")
     cure = Cure(world.topology, 2.0)
-    assert cure.act(cure.judge(look(world, nodes=(), cluster=False))) is None
+    assert cure.act(cure.judge(observe(world, nodes=(), cluster=False))) is None
     assert world.revoked == []
 
 
@@ -235,7 +236,7 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
     world.broken["/api/v1/etcd/moveLeader"] = SWALLOWED
     cure = Cure(world.topology, 0.5, clock)
     for clock.now in (0, 10.5):
-        observation = cure.judge(look(world, nodes=(), cluster=False))
+        observation = cure.judge(observe(world, nodes=(), cluster=False))
         cure.act(observation)
     assert (observation.hung, world.moves) == (("meta1",), [("meta1", "meta2")])
 
@@ -243,7 +244,7 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
 def test_the_cure_changes_nothing_in_a_healthy_cluster(world):
     world.set_leader_key("meta3")
     cure = Cure(world.topology, 2.0)
-    assert cure.act(cure.judge(look(world))) is None
+    assert cure.act(cure.judge(observe(world))) is None
     assert (world.moves, world.revoked) == ([], [])
 
 
@@ -259,9 +260,9 @@ def test_the_readiness_check_waits_for_a_keeper_to_end_the_hang(world, monkeypat
     monkeypatch.setattr(verify, "keeper_delay", lambda *_: 60.0)
     world.hangs, original = {"meta1"}, world.move
 
-    def move_and_be_killed(asked, name):
+    def move_and_be_killed(requested_from, name):
         world.hangs.discard("meta1")
-        return original(asked, name)
+        return original(requested_from, name)
 
     world.move = move_and_be_killed
     assert verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05).seen.leader == "meta2"
@@ -274,17 +275,17 @@ def test_check_mode_does_not_move_the_leadership_of_a_hung_leader(world):
     assert world.moves == []
 
 
-class Unit:
+class FakeUnit:
     """The member's process: a kill ends the hang."""
 
-    def __init__(self, world, host, after=()):
-        self.world, self.host, self.after = world, host, list(after)
+    def __init__(self, world, host, hooks=()):
+        self.world, self.host, self.hooks = world, host, list(hooks)
         self.runs = 1
         self.kills = 0
 
     def invocation(self):
-        if self.after:
-            self.after.pop(0)(self)
+        if self.hooks:
+            self.hooks.pop(0)(self)
         return str(self.runs)
 
     def kill(self):
@@ -293,8 +294,8 @@ class Unit:
         self.world.hangs.discard(self.host)
 
 
-def cured(world, host="meta1", **more):
-    unit = Unit(world, host, **more)
+def end_hang(world, host="meta1", **options):
+    unit = FakeUnit(world, host, **options)
     member = HungMember(world.topology, host, unit, 2.0)
     member.end(20.0)
     return member, unit
@@ -302,7 +303,7 @@ def cured(world, host="meta1", **more):
 
 def test_a_hung_member_is_killed_after_it_has_handed_over(world):
     world.hangs = {"meta1"}
-    member, unit = cured(world)
+    member, unit = end_hang(world)
     assert (unit.kills, world.moves, world.leader) == (1, [("meta1", "meta2")], "meta2")
     [cure] = world.cures
     assert cure.member == "name-meta1" and "reports itself" in cure.why
@@ -310,19 +311,19 @@ def test_a_hung_member_is_killed_after_it_has_handed_over(world):
 
 def test_a_hung_successor_also_hands_over_and_is_reported(world):
     world.hangs, world.hangs_when_elected = {"meta1"}, 1
-    member, unit = cured(world)
+    member, unit = end_hang(world)
     assert world.moves[:2] == [("meta1", "meta2"), ("meta2", "meta3")]
     assert (unit.kills, member.others, world.leader) == (1, ("meta2",), "meta3")
 
 
 def test_a_member_that_does_not_hang_is_left_alone(world):
-    member, unit = cured(world)
+    member, unit = end_hang(world)
     assert (unit.kills, member.steps, world.moves) == (0, [], [])
 
 
 def test_a_follower_of_a_hung_leader_is_never_killed(world):
     world.hangs = {"meta1"}
-    _member, unit = cured(world, "meta3")
+    _member, unit = end_hang(world, "meta3")
     assert unit.kills == 0
 
 
@@ -330,39 +331,40 @@ def test_a_member_that_the_keeper_already_restarted_is_not_killed(world):
     """The process that has just replaced the hung process must not be killed."""
     world.hangs, world.leader = {"meta1"}, "meta2"
 
-    def somebody_else(unit):
+    def restart_by_keeper(unit):
         unit.runs += 1
         world.hangs.discard("meta1")
 
-    _member, unit = cured(world, after=[lambda _unit: None, somebody_else])
+    _member, unit = end_hang(world, hooks=[lambda _unit: None, restart_by_keeper])
     assert unit.kills == 0
 
 
 def test_a_single_member_is_killed_without_a_successor(make_world):
     world = make_world(members=1)
     world.hangs = {"meta1"}
-    _member, unit = cured(world)
+    _member, unit = end_hang(world)
     assert (unit.kills, world.moves) == (1, [])
 
 
-@pytest.mark.parametrize("back", [True, False])
-def test_a_kill_waits_a_limited_time_for_a_member_the_quorum_needs(world, monkeypatch, back):
+@pytest.mark.parametrize("member_returns", [True, False])
+def test_a_kill_waits_a_limited_time_for_a_member_the_quorum_needs(world, monkeypatch, member_returns):
     """The kill must not cost etcd its quorum if a restarting member is about to return. It must not wait forever for a dead member either."""
-    monkeypatch.setattr(hung_member, "SPARED", 60.0 if back else 1.0)
+    monkeypatch.setattr(hung_member, "SPARED", 60.0 if member_returns else 1.0)
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.members["meta3"].healthy = False
-    unit = Unit(world, "meta1", after=5 * [lambda unit: healthy.append(unit.kills)] + [lambda _unit: setattr(world.members["meta3"], "healthy", back)])
-    healthy = []
+    kill_counts = []
+    hooks = 5 * [lambda unit: kill_counts.append(unit.kills)] + [lambda _unit: setattr(world.members["meta3"], "healthy", member_returns)]
+    unit = FakeUnit(world, "meta1", hooks=hooks)
     member = HungMember(world.topology, "meta1", unit, 2.0)
     member.end(20.0)
     assert unit.kills == 1
-    assert not back or healthy == 5 * [0]
+    assert not member_returns or kill_counts == 5 * [0]
 
 
 def test_one_member_is_killed_first_if_all_hang(world):
     """Otherwise each member would wait for another member to take over."""
     world.hangs = {"meta1", "meta2", "meta3"}
-    unit = Unit(world, "meta1")
+    unit = FakeUnit(world, "meta1")
     member = HungMember(world.topology, "meta1", unit, 2.0)
     member._poll(0.0)
     assert (unit.kills, world.hangs) == (1, {"meta2", "meta3"})
@@ -372,7 +374,7 @@ def test_a_hung_leader_is_not_killed_while_the_others_are_unhealthy(world):
     world.hangs = {"meta1"}
     for host in ("meta2", "meta3"):
         world.members[host].healthy = False
-    unit = Unit(world, "meta1")
+    unit = FakeUnit(world, "meta1")
     assert "no other member can take over" in HungMember(world.topology, "meta1", unit, 2.0)._poll(0.0)
     assert unit.kills == 0
 
@@ -381,20 +383,21 @@ def test_a_member_that_was_cured_too_often_is_left_to_the_operator(world):
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.add_cures(*cures.MOST * ["meta1"])
     with pytest.raises(TransferRefused, match="6 times"):
-        cured(world)
+        end_hang(world)
+    assert world.hangs == {"meta1"}, "the member must not be killed"
 
 
 def test_a_cure_of_another_member_resets_the_cure_count(world):
     """Hangs of several members must not count as hangs of a single member."""
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.add_cures(*cures.MOST * ["meta1"], "meta2", "meta1")
-    assert cured(world)[1].kills == 1
+    assert end_hang(world)[1].kills == 1
 
 
 def test_old_cures_do_not_count(world):
     world.hangs, world.leader = {"meta1"}, "meta2"
     world.add_cures(*cures.MOST * ["meta1"], age=700)
-    assert cured(world)[1].kills == 1
+    assert end_hang(world)[1].kills == 1
 
 
 def test_only_the_last_cures_are_kept():

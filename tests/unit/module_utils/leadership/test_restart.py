@@ -13,29 +13,29 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.verification impor
 from tests.support.brokers import free_port
 
 
-def until(world, kind, host, **more):
-    return waits.until_ready({"kind": kind, "topology": world.topology.to_dict(), "host": host, **more})
+def readiness_wait(world, kind, host, **options):
+    return waits.until_ready({"kind": kind, "topology": world.topology.to_dict(), "host": host, **options})
 
 
-def protection(world, **more):
-    return {"topology": world.topology.to_dict(), "host": "db1", **more}
+def protection(world, **options):
+    return {"topology": world.topology.to_dict(), "host": "db1", **options}
 
 
-def restarting(world, host="db1", expect=(0, 3, 6)):
+def protected_shard_wait(world, host="db1", expect=(0, 3, 6)):
     """Return the wait for a data node's shards after its restart, with shard protection."""
     spec = {"kind": "node_shards", "topology": world.topology.to_dict(), "host": host, "expect": expect}
     return waits.until_ready(spec, protection(world, silent_after=4, host=host))
 
 
-@pytest.mark.parametrize(("kind", "host", "why"), [("member", "db1", "no HoraeMeta member"), ("node", "meta1", "no data node")])
-def test_a_host_of_the_wrong_kind_is_refused(world, kind, host, why):
-    with pytest.raises(ValueError, match=why):
-        until(world, kind, host)
+@pytest.mark.parametrize(("kind", "host", "message"), [("member", "db1", "no HoraeMeta member"), ("node", "meta1", "no data node")])
+def test_a_host_of_the_wrong_kind_is_refused(world, kind, host, message):
+    with pytest.raises(ValueError, match=message):
+        readiness_wait(world, kind, host)
 
 
 def test_a_member_is_ready_when_it_votes_in_sync(world):
     member = world.members["meta3"]
-    wait = until(world, "member", "meta3")
+    wait = readiness_wait(world, "member", "meta3")
     assert wait.poll(0) is None
     member.healthy = False
     assert "meta3" in wait.poll(0)
@@ -48,7 +48,7 @@ def test_a_member_is_ready_when_it_votes_in_sync(world):
 
 
 def test_a_member_does_not_wait_for_a_stopped_member(world):
-    wait = until(world, "member", "meta3")
+    wait = readiness_wait(world, "member", "meta3")
     world.members["meta2"].stop()
     assert wait.poll(0) is None
 
@@ -57,19 +57,19 @@ def test_a_node_may_start_when_the_leader_is_reachable(world):
     """HoraeDB exits at once if it starts before HoraeMeta's first election is over, or if its proxy can't reach HoraeMeta."""
     proxied = {**world.topology.to_dict(), "meta_endpoint": "proxy"}
 
-    def missing(port):
+    def poll_leader(port):
         return waits.until_ready({"kind": "leader", "topology": {**proxied, "proxy_port": port}}).poll(0)
 
     open_port = world.topology.members[0].client_port
-    assert missing(open_port) is None
-    assert missing(free_port()).startswith("the proxy beside it reaches no HoraeMeta: ")
+    assert poll_leader(open_port) is None
+    assert poll_leader(free_port()).startswith("the proxy beside it reaches no HoraeMeta: ")
     for member in world.members.values():
         member.stop()
-    assert "none of them answers" in missing(open_port)
+    assert "none of them answers" in poll_leader(open_port)
 
 
 def test_a_node_is_ready_when_both_ports_serve(world):
-    wait = until(world, "node", "db1")
+    wait = readiness_wait(world, "node", "db1")
     world.view = []  # The shard map is irrelevant here
     assert wait.poll(0) is None
     world.nodes["db1"].grpc.close()
@@ -86,7 +86,7 @@ def test_a_node_that_is_cut_off_from_the_members_is_reported(world):
 
 
 def test_the_shard_wait_requires_the_expected_shards_ready_and_mapped(world):
-    wait = until(world, "node_shards", "db1", expect=[0, 3, 6])
+    wait = readiness_wait(world, "node_shards", "db1", expect=[0, 3, 6])
     assert wait.poll(0) is None
     world.nodes["db1"].shards[3] = "Opening"
     assert "3: Opening" in wait.poll(1)
@@ -96,7 +96,7 @@ def test_the_shard_wait_requires_the_expected_shards_ready_and_mapped(world):
 
 
 def test_an_empty_list_of_expected_shards_requires_a_node_without_shards(world):
-    wait = until(world, "node_shards", "db1", expect=[])
+    wait = readiness_wait(world, "node_shards", "db1", expect=[])
     assert "0, 3, 6" in wait.poll(0)
     world.nodes["db1"].shards.clear()
     world.view = [(shard, name) for shard, name in world.view if name != world.nodes["db1"].name]
@@ -105,17 +105,17 @@ def test_an_empty_list_of_expected_shards_requires_a_node_without_shards(world):
 
 @pytest.mark.parametrize("build", [restart.for_restart, restart.until_protected])
 @pytest.mark.parametrize(
-    ("spec", "why"),
+    ("spec", "message"),
     [({}, "topology|host"), ({"topology": {"cluster": "c"}, "host": "db1"}, "members"), ({"host": "meta1"}, "no data node in the topology")],
 )
-def test_an_invalid_protection_option_gets_a_clear_error(world, build, spec, why):
+def test_an_invalid_protection_option_gets_a_clear_error(world, build, spec, message):
     spec = {**({"topology": world.topology.to_dict()} if "host" in spec and "topology" not in spec else {}), **spec}
-    with pytest.raises(ValueError, match="the protection is wrong: .*(%s)" % why):
+    with pytest.raises(ValueError, match="the protection is wrong: .*(%s)" % message):
         build(spec)
 
 
 def test_a_wait_without_protection_never_moves_the_leadership(world):
-    wait = until(world, "node_shards", "db1", expect=[0, 3, 6])
+    wait = readiness_wait(world, "node_shards", "db1", expect=[0, 3, 6])
     world.nodes["db1"].http.stop()
     for elapsed in (0, 4, 8, 30):
         assert "doesn't answer" in wait.poll(elapsed)
@@ -123,7 +123,7 @@ def test_a_wait_without_protection_never_moves_the_leadership(world):
 
 
 def test_protection_moves_the_leadership_once_and_only_after_its_delay(world):
-    wait = restarting(world)
+    wait = protected_shard_wait(world)
     world.nodes["db1"].http.stop()
     for elapsed in (0, 1, 3.9):
         assert "doesn't answer" in wait.poll(elapsed)
@@ -136,7 +136,7 @@ def test_protection_moves_the_leadership_once_and_only_after_its_delay(world):
 
 
 def test_protection_is_retried_until_the_move_is_observed(world):
-    wait = restarting(world)
+    wait = protected_shard_wait(world)
     world.nodes["db1"].http.stop()
     world.move_answers = [(500, {"status": "error", "error": "election"}), (200, {"status": "success", "data": "ok"})]
     for elapsed in (4, 4.5, 5, 5.5, 6):
@@ -147,7 +147,7 @@ def test_protection_is_retried_until_the_move_is_observed(world):
 
 
 def test_protection_uses_the_new_leader_after_the_leader_died(world):
-    wait = restarting(world)
+    wait = protected_shard_wait(world)
     world.nodes["db1"].http.stop()
     world.members["meta1"].stop()
     world.members["meta2"].healthy = world.members["meta3"].healthy = False
@@ -160,7 +160,7 @@ def test_protection_uses_the_new_leader_after_the_leader_died(world):
 
 def test_protection_waits_one_scheduler_tick_for_a_node_that_responds(world):
     """A move would make the node wait for the new leader's first tick. But after 8 s without heartbeats its shards would be forgotten."""
-    wait = restarting(world)
+    wait = protected_shard_wait(world)
     world.nodes["db1"].shards = {}
     for elapsed in (4, 5, 5.9):
         assert "not Ready" in wait.poll(elapsed)
@@ -170,7 +170,7 @@ def test_protection_waits_one_scheduler_tick_for_a_node_that_responds(world):
 
 
 def test_a_node_that_returns_in_time_causes_no_leadership_move(world):
-    wait = restarting(world)
+    wait = protected_shard_wait(world)
     assert wait.poll(4.5) is None
     assert world.moves == []
 
@@ -178,7 +178,7 @@ def test_a_node_that_returns_in_time_causes_no_leadership_move(world):
 @pytest.mark.parametrize("options", [{"topology_type": "dynamic"}, {"members": 1}])
 def test_protection_needs_a_static_cluster_and_a_successor(make_world, options):
     world = make_world(**options)
-    wait = restarting(world)
+    wait = protected_shard_wait(world)
     world.nodes["db1"].http.stop()
     assert "protected" not in wait.poll(9)
     assert world.moves == []
@@ -190,7 +190,7 @@ def test_temporary_owners_of_a_slow_nodes_shards_stay_recorded_until_restarted(m
     observation = observe(world.topology)
     verify.write_record(world.topology, observation, verify.assignment_of(world.topology, observation), 1.0)
     shards = observation.node("db1").shards
-    wait = restarting(world, expect=list(shards))
+    wait = protected_shard_wait(world, expect=list(shards))
     view, world.nodes["db1"].shards = world.view, {}
     # No restart is needed as long as no other node has the shards.
     wait.poll(40)
@@ -202,12 +202,12 @@ def test_temporary_owners_of_a_slow_nodes_shards_stay_recorded_until_restarted(m
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == others
     world.nodes["db1"].shards = dict(shards)
     assert wait.poll(12) is None
-    other_wait = restarting(world, host=others[0], expect=list(observe(world.topology).node(others[0]).shards))
+    other_wait = protected_shard_wait(world, host=others[0], expect=list(observe(world.topology).node(others[0]).shards))
     assert other_wait.poll(3) is None
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == others[1:]
 
 
-class Clock:
+class RecordingClock:
     """A clock with real time for requests, which only records sleeps."""
 
     def __init__(self):
@@ -222,7 +222,7 @@ class Clock:
 
 def test_a_restart_is_timed_to_the_scheduler_tick(world):
     """A node that is stopped at a random moment is unavailable for its startup plus up to a whole tick."""
-    clock = Clock()
+    clock = RecordingClock()
     restart.for_restart(protection(world, silent_after=4, in_step=True)).before_restart(clock)
     assert world.moves == [("meta1", "meta2")]
     assert 0.5 < clock.slept[-1] <= heartbeats.TICK - restart.BEFORE_TICK == 1.5
@@ -231,12 +231,12 @@ def test_a_restart_is_timed_to_the_scheduler_tick(world):
 def test_a_failed_leadership_move_does_not_block_a_node_restart(world, monkeypatch):
     monkeypatch.setattr(restart, "IN_STEP", 0.5)
     world.members["meta2"].learner = world.members["meta3"].learner = True
-    restart.for_restart(protection(world, in_step=True)).before_restart(Clock())
+    restart.for_restart(protection(world, in_step=True)).before_restart(RecordingClock())
     assert world.moves == []
 
 
 @pytest.mark.parametrize("options", [{"topology_type": "dynamic"}, {"members": 1}])
 def test_in_step_needs_a_static_cluster_and_a_successor(make_world, options):
-    world, clock = make_world(**options), Clock()
+    world, clock = make_world(**options), RecordingClock()
     restart.for_restart(protection(world, in_step=True)).before_restart(clock)
     assert (world.moves, clock.slept) == ([], [])

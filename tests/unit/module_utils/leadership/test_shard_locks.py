@@ -12,7 +12,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfe
 from tests.unit.helpers.clock import Clock
 
 
-class Renewals(Clock):
+class RenewingClock(Clock):
     """A clock that renews all leases once `renewed_after` seconds have passed."""
 
     def __init__(self, world, renewed_after):
@@ -26,17 +26,17 @@ class Renewals(Clock):
             self._world.leases = dict.fromkeys(self._world.leases, 30)
 
 
-@pytest.mark.parametrize("left", [30, 25, 20, 19])
-def test_a_node_whose_locks_are_renewed_is_restarted_at_once(world, left):
+@pytest.mark.parametrize("seconds_left", [30, 25, 20, 19])
+def test_a_node_whose_locks_are_renewed_is_restarted_at_once(world, seconds_left):
     clock = Clock()
-    world.hold_lock(0, "db1", left)
+    world.hold_lock(0, "db1", seconds_left)
     shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), clock=clock)
     assert clock.now == 0
 
 
 def test_a_restart_waits_for_the_late_renewal_of_a_lock(world):
     """If a node is stopped while a lock waits for its last renewal attempt, it takes the lock back with too little time left, and panics."""
-    clock = Renewals(world, renewed_after=6.0)
+    clock = RenewingClock(world, renewed_after=6.0)
     world.hold_lock(0, "db1", 25)
     world.hold_lock(3, "db1", 14)
     restart.for_restart({"topology": world.topology.to_dict(), "host": "db1"}).before_restart(clock)
@@ -47,7 +47,7 @@ def test_a_restart_waits_for_the_late_renewal_of_a_lock(world):
 def test_stopping_a_member_waits_for_the_only_renewal_of_a_lock(make_world, members, host):
     """If a member is restarted 22 s after the data nodes, all renewals fail together and the nodes panic."""
     world = make_world(members=members)
-    clock = Renewals(world, renewed_after=6.0)
+    clock = RenewingClock(world, renewed_after=6.0)
     world.hold_lock(0, "db1", 25)
     world.hold_lock(5, "db3", 10)
     TransferRequest(world.topology, "away", host).execute(30.0, clock)
@@ -57,22 +57,22 @@ def test_stopping_a_member_waits_for_the_only_renewal_of_a_lock(make_world, memb
 def test_a_leadership_that_returns_during_the_wait_is_moved_again(world):
     """Otherwise a playbook would stop the leader if the leadership moved during the wait for a lock."""
 
-    class Elections(Renewals):
+    class ElectingClock(RenewingClock):
         def sleep(self, seconds):
             if self.now == 0:
                 world.leader = "meta2"
             super().sleep(seconds)
 
     world.hold_lock(0, "db1", 10)
-    moved = TransferRequest(world.topology, "away", "meta2").execute(30.0, Elections(world, renewed_after=2.0))
+    moved = TransferRequest(world.topology, "away", "meta2").execute(30.0, ElectingClock(world, renewed_after=2.0))
     assert (world.leader, moved.after) == ("meta1", "meta1")
 
 
-@pytest.mark.parametrize("left", [30, 19, 11, 6])
-def test_a_member_stops_at_once_if_no_lock_renewal_is_imminent(world, left):
+@pytest.mark.parametrize("seconds_left", [30, 19, 11, 6])
+def test_a_member_stops_at_once_if_no_lock_renewal_is_imminent(world, seconds_left):
     """Otherwise each member's restart takes 12 s longer than necessary, or waits for the lock of a dead node."""
     clock = Clock()
-    world.hold_lock(0, "db1", left)
+    world.hold_lock(0, "db1", seconds_left)
     TransferRequest(world.topology, "away", "meta2").execute(30.0, clock)
     assert clock.now == 0
 

@@ -10,8 +10,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfe
 
 from tests.unit.helpers.clock import Clock
 
-ELECTION = (500, {"status": "error", "error": "(#500)move leader", "msg": "etcdserver: leader changed"})
-LIE = (200, {"status": "success", "data": "ok"})
+ELECTION_ERROR = (500, {"status": "error", "error": "(#500)move leader", "msg": "etcdserver: leader changed"})
+FALSE_SUCCESS = (200, {"status": "success", "data": "ok"})
 
 
 def execute(world, state, host=None, timeout=3.0):
@@ -19,7 +19,7 @@ def execute(world, state, host=None, timeout=3.0):
 
 
 @pytest.fixture
-def impatient(monkeypatch):
+def no_settling_time(monkeypatch):
     """Skip the settling time, because no failure in the fake cluster ends by itself."""
     monkeypatch.setattr(transfer, "SETTLED", 0.0)
 
@@ -47,7 +47,7 @@ def test_moved_changes_the_leader_every_time(world):
     assert execute(world, "moved").after == "meta1"
 
 
-@pytest.mark.parametrize("answers", [[ELECTION], [ELECTION, ELECTION, ELECTION], [LIE], [LIE, ELECTION]])
+@pytest.mark.parametrize("answers", [[ELECTION_ERROR], [ELECTION_ERROR, ELECTION_ERROR, ELECTION_ERROR], [FALSE_SUCCESS], [FALSE_SUCCESS, ELECTION_ERROR]])
 def test_a_move_is_repeated_until_the_new_leader_is_observed(world, answers):
     """A move request may fail during an election, or report success without effect."""
     world.move_answers = list(answers)
@@ -56,13 +56,13 @@ def test_a_move_is_repeated_until_the_new_leader_is_observed(world, answers):
 
 
 def test_a_timeout_reports_the_last_answer(world):
-    world.move_answers = [ELECTION] * 50
+    world.move_answers = [ELECTION_ERROR] * 50
     with pytest.raises(TransferRefused, match=r"after 1 s: meta1 couldn't hand its leadership to meta2: .*leader changed"):
         execute(world, "away", "meta1", timeout=1.0)
 
 
-@pytest.mark.parametrize("where", ["down", "unhealthy", "learner", "lagging"])
-def test_only_a_member_in_sync_may_take_over(world, where):
+@pytest.mark.parametrize("fault", ["down", "unhealthy", "learner", "lagging"])
+def test_only_a_member_in_sync_may_take_over(world, fault):
     world.clusters = [dict(world.clusters[0], Name="another")]
     member = world.members["meta2"]
     topology = world.topology
@@ -71,7 +71,7 @@ def test_only_a_member_in_sync_may_take_over(world, where):
         "unhealthy": lambda: setattr(member, "healthy", False),
         "learner": lambda: setattr(member, "learner", True),
         "lagging": lambda: setattr(member, "applied", 10),
-    }[where]()
+    }[fault]()
     assert TransferRequest(topology, "moved", None, 0.5).execute(3.0).after == "meta3"
 
 
@@ -94,20 +94,20 @@ def test_the_leader_is_looked_up_for_every_attempt(world):
     """Another member won an election between two attempts, so the next request must not go to the old leader."""
     original = world.move
 
-    def elected_meanwhile(asked, name):
+    def elect_during_first_move(requested_from, name):
         if not world.moves:
-            world.moves.append((asked, "nobody"))
+            world.moves.append((requested_from, "nobody"))
             world.leader = "meta3"
-            return ELECTION
-        return original(asked, name)
+            return ELECTION_ERROR
+        return original(requested_from, name)
 
-    world.move = elected_meanwhile
+    world.move = elect_during_first_move
     assert execute(world, "at", "meta2").after == "meta2"
-    assert [asked for asked, _target in world.moves] == ["meta1", "meta3"]
+    assert [requested_from for requested_from, _target in world.moves] == ["meta1", "meta3"]
 
 
 @pytest.mark.parametrize("leader", ["meta1", "meta3"])
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
     """With meta2 down, the quorum needs both other members, whichever of them leads."""
     world.leader = leader
@@ -120,7 +120,7 @@ def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
     assert world.moves == []
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_a_learner_does_not_count_for_the_quorum(world):
     """With two voters and a learner, three members are healthy, but the quorum needs both voters."""
     world.members["meta3"].learner = True
@@ -128,20 +128,20 @@ def test_a_learner_does_not_count_for_the_quorum(world):
         execute(world, "away", "meta1")
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_a_member_outside_the_inventory_counts_for_the_quorum(world):
     world.foreign_members = [{"ID": "77", "name": "a"}, {"ID": "78", "name": "b"}]
     with pytest.raises(TransferRefused, match=r"would leave 2 healthy voting members of 5, and the quorum is 3"):
         execute(world, "away", "meta1")
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_either_of_two_members_may_be_stopped_while_both_are_healthy(make_world):
     """Otherwise a cluster with two members could never be changed."""
     assert execute(make_world(members=2), "away", "meta1").after == "meta2"
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_the_only_healthy_member_of_two_may_not_be_stopped(make_world):
     world = make_world(members=2)
     world.members["meta1"].healthy = False
@@ -149,7 +149,7 @@ def test_the_only_healthy_member_of_two_may_not_be_stopped(make_world):
         execute(world, "away", "meta2")
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_a_member_that_is_already_down_may_be_stopped(world):
     topology = world.topology
     world.members["meta3"].stop()
@@ -163,18 +163,18 @@ def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
     polls = []
     original = transfer.observe_members
 
-    def look(*given):
+    def recover_at_third_poll(*arguments):
         polls.append(1)
         if len(polls) == 3:
             world.members["meta2"].healthy = True
-        return original(*given)
+        return original(*arguments)
 
-    monkeypatch.setattr(transfer, "observe_members", look)
+    monkeypatch.setattr(transfer, "observe_members", recover_at_third_poll)
     assert execute(world, "away", "meta3", timeout=5.0).after == "meta1"
     assert len(polls) == 3
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("no_settling_time")
 def test_a_stop_is_allowed_if_the_quorum_is_already_lost(world):
     for member in world.members.values():
         member.healthy = False
@@ -253,9 +253,11 @@ def test_the_move_timeout_is_long_enough_for_two_hangs(world, monkeypatch):
 def test_a_leader_elected_during_the_move_keeps_the_leadership(world, monkeypatch):
     """Another handover would cause another election."""
     polls, cure_results = [], ["the leader key named meta2, which doesn't lead, and was released", None]
-    look = transfer.observe_members
-    monkeypatch.setattr(transfer, "observe_members", lambda *given: polls.append(1) or replace(look(*given), leader=None if len(polls) == 1 else "meta1"))
-    monkeypatch.setattr(transfer.Cure, "act", lambda *_given: cure_results.pop(0))
+    observe_members = transfer.observe_members
+    monkeypatch.setattr(
+        transfer, "observe_members", lambda *arguments: polls.append(1) or replace(observe_members(*arguments), leader=None if len(polls) == 1 else "meta1")
+    )
+    monkeypatch.setattr(transfer.Cure, "act", lambda *_arguments: cure_results.pop(0))
     move = transfer.Move(world.topology, transfer.anybody_else, 0.5)
     assert move.poll(0.0) is not None and move.poll(1.0) is None
     assert world.moves == []
@@ -266,11 +268,11 @@ def test_a_failed_handover_does_not_count_as_a_new_election(world):
     original = world.move
     world.hangs.add("meta1")
 
-    def refused_once(_asked, _name):
+    def refuse_once(_requested_from, _name):
         world.hangs.clear()
         world.move = original
-        return ELECTION
+        return ELECTION_ERROR
 
-    world.move = refused_once
+    world.move = refuse_once
     moved = execute(world, "moved", timeout=15.0)
     assert (moved.before, world.leader != "meta1") == ("meta1", True)

@@ -7,7 +7,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import 
 
 
 @pytest.mark.parametrize(
-    ("spec", "why"),
+    ("spec", "message"),
     [
         ({}, "no readiness of kind None"),
         ({"kind": "ping"}, "no readiness of kind ping"),
@@ -18,19 +18,19 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import 
         ({"kind": "member", "host": "meta1", "topology": {"cluster": "c"}}, "member"),
     ],
 )
-def test_an_invalid_readiness_option_gets_a_clear_error(spec, why):
-    with pytest.raises(ValueError, match=why):
+def test_an_invalid_readiness_option_gets_a_clear_error(spec, message):
+    with pytest.raises(ValueError, match=message):
         waits.until_ready(spec)
 
 
 def test_http_and_tcp_waits_pass_or_report_the_failure(world):
     node = world.topology.node("db1")
-    good = {"kind": "http", "url": node.http.url + "/"}
-    accepting = {"kind": "tcp", "host": node.address, "port": node.grpc_port}
-    assert waits.until_ready(good).poll(0) is None
-    assert waits.until_ready(accepting).poll(0) is None
-    bad = {"kind": "http", "url": node.http.url + "/nope"}
-    assert waits.until_ready(bad).poll(0).endswith("/nope answered HTTP 404")
+    working_url = {"kind": "http", "url": node.http.url + "/"}
+    open_port = {"kind": "tcp", "host": node.address, "port": node.grpc_port}
+    assert waits.until_ready(working_url).poll(0) is None
+    assert waits.until_ready(open_port).poll(0) is None
+    missing_url = {"kind": "http", "url": node.http.url + "/nope"}
+    assert waits.until_ready(missing_url).poll(0).endswith("/nope answered HTTP 404")
     world.stop()
-    assert "connection refused" in waits.until_ready(good).poll(0)
-    assert waits.until_ready(accepting).poll(0).endswith(": connection refused")
+    assert "connection refused" in waits.until_ready(working_url).poll(0)
+    assert waits.until_ready(open_port).poll(0).endswith(": connection refused")

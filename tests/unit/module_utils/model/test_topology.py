@@ -42,11 +42,11 @@ def test_round_trip_through_json(topology: Topology) -> None:
     assert Topology.from_dict(json.loads(json.dumps(topology.to_dict()))) == topology
 
 
-@pytest.mark.parametrize("where", ["topology", "members", "nodes"])
-def test_a_dict_of_another_release_is_refused(where: str) -> None:
+@pytest.mark.parametrize("level", ["topology", "members", "nodes"])
+def test_a_dict_of_another_release_is_refused(level: str) -> None:
     """A module and an action of different releases must not silently read half of each other's model."""
     data = good().to_dict()
-    target = data if where == "topology" else data[where][0]
+    target = data if level == "topology" else data[level][0]
     with pytest.raises(TypeError):
         target["new"] = 1
         Topology.from_dict(data)
@@ -112,8 +112,8 @@ def test_the_environment_of_a_data_node_overrides_its_settings() -> None:
             "etcd_client": {"server_addrs": ["settings.example.com:1"]},
         },
     }
-    both = {"horaedb_environment": environment, "horaedb_settings": settings}
-    first, second, third = Case("", {}, nodes={"db1": both, "db2": {"horaedb_settings": settings}}).built().topology.nodes
+    environment_and_settings = {"horaedb_environment": environment, "horaedb_settings": settings}
+    first, second, third = Case("", {}, nodes={"db1": environment_and_settings, "db2": {"horaedb_settings": settings}}).built().topology.nodes
     assert (first.name, first.meta_addr, first.cluster_name) == ("db1.example.com:8831", "http://meta.example.com:2379", "other")
     assert first.etcd_addrs == ("a.example.com:2379", "b.example.com:2379")
     assert (second.name, second.meta_addr, second.cluster_name) == (
@@ -143,24 +143,26 @@ VIP = "http://vip.example.com:2379"
 
 
 @pytest.mark.parametrize(
-    ("endpoint", "single", "several", "etcd"),
+    ("endpoint", "single_member_address", "cluster_address", "etcd_addresses"),
     [
         ("proxy", "http://192.0.2.10:2379", "http://127.0.0.1:12379", ["127.0.0.2:12379"]),
         ("direct", "http://192.0.2.10:2379", "http://192.0.2.11:2379", ["192.0.2.11:2379", "192.0.2.12:2379", "192.0.2.13:2379"]),
         (VIP, VIP, VIP, ["192.0.2.11:2379", "192.0.2.12:2379", "192.0.2.13:2379"]),
     ],
 )
-def test_horaedb_meta_endpoint_selects_the_meta_and_etcd_addresses(endpoint: str, single: str, several: str, etcd: list[str]) -> None:
+def test_horaedb_meta_endpoint_selects_the_meta_and_etcd_addresses(
+    endpoint: str, single_member_address: str, cluster_address: str, etcd_addresses: list[str]
+) -> None:
     """With one member a proxy would protect nothing.
 
     With several, HoraeDB loses its shard locks when a member's host fails, unless the proxy covers all members.
     """
     single_host = {"one": {"ansible_host": "192.0.2.10"}}
     change = {"*": {"horaedb_meta_endpoint": endpoint}}
-    alone = Case("", {}, start=(single_host, single_host), nodes=change).built().topology.nodes[0]
-    assert (alone.meta_addr, alone.etcd_addrs) == (single, ("192.0.2.10:2379",))
+    single_node = Case("", {}, start=(single_host, single_host), nodes=change).built().topology.nodes[0]
+    assert (single_node.meta_addr, single_node.etcd_addrs) == (single_member_address, ("192.0.2.10:2379",))
     node = Case("", {}, nodes=change).built().topology.nodes[0]
-    assert (node.meta_addr, node.etcd_addrs) == (several, tuple(etcd))
+    assert (node.meta_addr, node.etcd_addrs) == (cluster_address, tuple(etcd_addresses))
 
 
 def test_local_storage_defaults_to_the_data_directory() -> None:

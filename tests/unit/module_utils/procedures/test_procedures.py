@@ -21,7 +21,7 @@ from ansible_collections.horaedb.cluster.plugins.modules.procedure import run
 ROLES = ("horaemeta", "horaedb", "meta_proxy")
 
 
-class Machine:
+class FakeMachine:
     def __init__(self):
         self.requests, self.commands, self.options = [], [], {}
         self.is_orphan, self.failing, self.passwd = False, "", ""
@@ -37,16 +37,16 @@ class Machine:
         self.commands.append(command[0])
         return CommandResult(int(command[0] == self.failing), self.passwd, "")
 
-    def apply(self, options, *_more):
+    def apply(self, options, *_arguments):
         self.requests.append("%s %s" % (options["name"], options["state"]))
         self.options = options
         return {"changed": True, "restarted": True, "failed": options["name"] == self.failing, "msg": "", "kind": "daemon.rolled_back"}
 
 
 @pytest.fixture
-def on_db1(monkeypatch, tmp_path):
-    monkeypatch.setattr(service, "run", Machine.apply)
-    monkeypatch.setattr(service, "activate", Machine.apply)
+def db1_context(monkeypatch, tmp_path):
+    monkeypatch.setattr(service, "run", FakeMachine.apply)
+    monkeypatch.setattr(service, "activate", FakeMachine.apply)
     monkeypatch.setattr(verify, "STABLE", 1)
 
     def make(world, **changes):
@@ -54,13 +54,13 @@ def on_db1(monkeypatch, tmp_path):
         first, *others = world.topology.nodes
         topology = replace(world.topology, nodes=(replace(first, directories=directories, **changes), *others))
         limits = dict.fromkeys(ROLES, {"ready_timeout": 1, "stop_timeout": 1, "keep_generations": 3})
-        return Context(topology, "db1", Machine(), limits=limits, forced_timeout=0.1, play_hosts=["db1"])
+        return Context(topology, "db1", FakeMachine(), limits=limits, forced_timeout=0.1, play_hosts=["db1"])
 
     return make
 
 
-def test_a_data_node_restart_protects_its_shards_and_waits_for_them(world, on_db1):
-    context = on_db1(world)
+def test_a_data_node_restart_protects_its_shards_and_waits_for_them(world, db1_context):
+    context = db1_context(world)
     assert run(context, "restart_data_node", {}) == {}
     assert context.machine.requests == ["horaedb restarted"]
     assert context.machine.options["ready"]["expect"] == sorted(world.nodes["db1"].shards)
@@ -69,8 +69,8 @@ def test_a_data_node_restart_protects_its_shards_and_waits_for_them(world, on_db
 
 @pytest.mark.parametrize("procedure", ["restart_data_node", "take_data_node_out"])
 @pytest.mark.parametrize("kind", ["cluster.not_ready", "procedure.orphaned"])
-def test_nothing_stops_if_another_node_or_the_controller_is_down(world, on_db1, procedure, kind):
-    context = on_db1(world)
+def test_nothing_stops_if_another_node_or_the_controller_is_down(world, db1_context, procedure, kind):
+    context = db1_context(world)
     context.machine.is_orphan = kind == "procedure.orphaned"
     if kind == "cluster.not_ready":
         world.nodes["db2"].stop()
@@ -78,42 +78,42 @@ def test_nothing_stops_if_another_node_or_the_controller_is_down(world, on_db1, 
     assert context.machine.requests == [] and downtime.read_downtime(world.topology, "db1") is None
 
 
-def test_a_restart_does_not_wait_for_shards_that_a_later_restart_brings_back(world, on_db1, monkeypatch):
+def test_a_restart_does_not_wait_for_shards_that_a_later_restart_brings_back(world, db1_context, monkeypatch):
     monkeypatch.setattr(verify, "OPENS", -3600)
     world.nodes["db2"].shards.clear()
-    assert run(replace(on_db1(world), play_hosts=["db1", "db2"]), "restart_data_node", {}) == {}
-    assert run(replace(on_db1(world), play_hosts=["db2", "db1"]), "restart_data_node", {})["kind"] == "cluster.not_ready"
+    assert run(replace(db1_context(world), play_hosts=["db1", "db2"]), "restart_data_node", {}) == {}
+    assert run(replace(db1_context(world), play_hosts=["db2", "db1"]), "restart_data_node", {})["kind"] == "cluster.not_ready"
 
 
-@pytest.mark.parametrize(("failing", "last"), [("", "horaedb restarted"), ("horaedb-meta-proxy", "horaedb rerun")])
-def test_the_data_node_is_down_while_the_port_of_its_proxy_changes(world, on_db1, failing, last):
-    context = replace(on_db1(world, former_meta_addr="http://127.0.0.1:1"), daemons={"meta_proxy": {"stale": True}})
+@pytest.mark.parametrize(("failing", "last_request"), [("", "horaedb restarted"), ("horaedb-meta-proxy", "horaedb rerun")])
+def test_the_data_node_is_down_while_the_port_of_its_proxy_changes(world, db1_context, failing, last_request):
+    context = replace(db1_context(world, former_meta_addr="http://127.0.0.1:1"), daemons={"meta_proxy": {"stale": True}})
     context.machine.failing = failing
     assert run(context, "restart_data_node", {}).get("failed", False) is bool(failing)
-    assert context.machine.requests == ["horaedb stopped", "horaedb-meta-proxy restarted", last]
+    assert context.machine.requests == ["horaedb stopped", "horaedb-meta-proxy restarted", last_request]
     assert context.machine.options["force"] is not bool(failing)
 
 
 @pytest.mark.parametrize(
-    ("procedure", "options", "error", "afterwards"),
+    ("procedure", "options", "error", "later_requests"),
     [
         ("restart_data_node", {"force": True}, "", ["horaedb restarted"]),
         ("restart_data_node", {"force": True}, "unreachable", ["horaedb rerun"]),
         ("take_data_node_out", {"disk_lost": True}, "unreachable", []),
     ],
 )
-def test_the_only_member_restarts_while_the_data_node_is_down(make_world, on_db1, procedure, options, error, afterwards):
+def test_the_only_member_restarts_while_the_data_node_is_down(make_world, db1_context, procedure, options, error, later_requests):
     world = make_world(members=1)
-    first = on_db1(world)
+    first = db1_context(world)
     progress = json.loads(json.dumps(run(first, procedure, options)["unfinished"]["progress"]))
-    resumed = replace(on_db1(world), progress={**progress, "member_error": error})
+    resumed = replace(db1_context(world), progress={**progress, "member_error": error})
     assert run(resumed, procedure, options).get("msg", "") == error
-    assert (first.machine.requests, resumed.machine.requests) == (["horaedb stopped"], afterwards)
+    assert (first.machine.requests, resumed.machine.requests) == (["horaedb stopped"], later_requests)
 
 
 @pytest.mark.parametrize(("options", "at_boot"), [({"manual": True}, False), ({"disk_lost": True}, False), ({}, True)])
-def test_a_manual_or_lost_disk_downtime_disables_the_start_at_boot(world, on_db1, options, at_boot):
-    context = on_db1(world)
+def test_a_manual_or_lost_disk_downtime_disables_the_start_at_boot(world, db1_context, options, at_boot):
+    context = db1_context(world)
     assert run(context, "take_data_node_out", options) == {}
     assert context.machine.options["at_boot"] is at_boot and context.machine.options["protection"]
     assert downtime.read_downtime(world.topology, "db1").by_hand is ("manual" in options)
@@ -123,18 +123,18 @@ def test_a_manual_or_lost_disk_downtime_disables_the_start_at_boot(world, on_db1
     ("disk_lost", "check_mode", "is_installed", "commands"),
     [(True, False, True, ["systemd-tmpfiles"]), (False, False, True, []), (True, True, True, []), (True, False, False, [])],
 )
-def test_directories_are_only_created_for_a_lost_disk(world, on_db1, disk_lost, check_mode, is_installed, commands):
+def test_directories_are_only_created_for_a_lost_disk(world, db1_context, disk_lost, check_mode, is_installed, commands):
     """A node needs its directories on a new disk. It must not start on an empty directory if its disk is only unmounted."""
-    context = replace(on_db1(world), check_mode=check_mode)
+    context = replace(db1_context(world), check_mode=check_mode)
     if not is_installed:
         context.machine.files.clear()
     assert run(context, "take_data_node_out", {"disk_lost": disk_lost}) == {}
     assert context.machine.commands == commands
 
 
-def test_a_joining_member_gets_its_directories_before_etcd_is_changed(world, on_db1, monkeypatch):
+def test_a_joining_member_gets_its_directories_before_etcd_is_changed(world, db1_context, monkeypatch):
     monkeypatch.setattr(Daemon, "check_start", lambda _daemon: None)
-    context = on_db1(world)
+    context = db1_context(world)
     members = tuple(replace(member, directories=context.node.directories) for member in world.topology.members)
     context = replace(context, topology=replace(context.topology, members=members), host="meta3")
     context.machine.files, context.machine.failing = ["/etc/tmpfiles.d/horaemeta.conf"], "systemd-tmpfiles"
@@ -142,17 +142,17 @@ def test_a_joining_member_gets_its_directories_before_etcd_is_changed(world, on_
     assert context.machine.requests == []
 
 
-def test_a_directory_that_cannot_be_created_stops_the_procedure(world, on_db1):
-    context = on_db1(world)
+def test_a_directory_that_cannot_be_created_stops_the_procedure(world, db1_context):
+    context = db1_context(world)
     context.machine.failing = "systemd-tmpfiles"
     assert run(context, "take_data_node_out", {"disk_lost": True})["kind"] == "disk.directories"
 
 
 @pytest.mark.parametrize(("frozen", "owners", "kind"), [(True, [], "downtime.frozen"), (None, ["db2"], "downtime.former_owners"), (False, ["db1"], None)])
-def test_a_dynamic_cluster_must_be_able_to_take_the_shards(make_world, on_db1, monkeypatch, frozen, owners, kind):
+def test_a_dynamic_cluster_must_be_able_to_take_the_shards(make_world, db1_context, monkeypatch, frozen, owners, kind):
     monkeypatch.setattr(shard_schedule, "at_work", lambda *_arguments: {"frozen": frozen})
     monkeypatch.setattr(moved_shards, "former_owners", lambda *_arguments: owners)
-    context = replace(on_db1(make_world(topology_type="dynamic")), check_mode=True, play_hosts=["db1", "db2"])
+    context = replace(db1_context(make_world(topology_type="dynamic")), check_mode=True, play_hosts=["db1", "db2"])
     assert run(context, "take_data_node_out", {}).get("kind") == kind
     assert bool(context.machine.requests) is (kind is None)
 
@@ -161,12 +161,12 @@ def test_a_dynamic_cluster_must_be_able_to_take_the_shards(make_world, on_db1, m
     ("state", "archive", "kind"),
     [("up", "/a", "serves"), ("in a downtime", "/a", "in_downtime"), ("down", "a", "no_copy"), ("down", "/defaultCluster-db2-20260101T1Z.tar", "other_node")],
 )
-def test_a_restore_needs_a_stopped_node_and_its_own_copy(world, on_db1, state, archive, kind):
+def test_a_restore_needs_a_stopped_node_and_its_own_copy(world, db1_context, state, archive, kind):
     if state == "down":
         world.nodes["db1"].stop()
     if state == "in a downtime":
         downtime.change(world.topology, "db1", downtime.Downtime("2026-01-01T00:00:00Z", "ops"))
-    result = run(on_db1(world), "check_restore", {"archive": archive})
+    result = run(db1_context(world), "check_restore", {"archive": archive})
     assert result["kind"] == "lost_disk." + kind and (state == "down" or "systemctl stop horaedb" in result["msg"])
 
 
@@ -181,12 +181,12 @@ def test_a_restore_needs_a_stopped_node_and_its_own_copy(world, on_db1, state, a
         ({"store_dir": "", "wal_dir": ""}, [], "db1", "lost_disk.remote"),
     ],
 )
-def test_tables_are_only_given_up_on_an_empty_disk(world, on_db1, monkeypatch, node, shards, confirmation, kind):
+def test_tables_are_only_given_up_on_an_empty_disk(world, db1_context, monkeypatch, node, shards, confirmation, kind):
     monkeypatch.setattr(disk_shards, "on_disk", lambda _folder: shards)
     monkeypatch.setattr(lost_disk, "NodeTables", lambda *_arguments: SimpleNamespace(names=list))
     world.nodes["db1"].stop()
     options = {"host_state": {"node_holds": True, "places": {}}, "confirmation": confirmation}
-    assert run(on_db1(world, **{"store_dir": "/data", "wal_dir": "/data", **node}), "check_loss", options).get("kind") == kind
+    assert run(db1_context(world, **{"store_dir": "/data", "wal_dir": "/data", **node}), "check_loss", options).get("kind") == kind
 
 
 @pytest.mark.parametrize(
@@ -200,7 +200,7 @@ def test_tables_are_only_given_up_on_an_empty_disk(world, on_db1, monkeypatch, n
     ],
 )
 def test_other_accounts_are_neither_changed_nor_removed(tmp_path, account, removed):
-    context = Context(SimpleNamespace(), "db1", Machine())
+    context = Context(SimpleNamespace(), "db1", FakeMachine())
     context.machine.passwd = "horaedb:x:998:998:" + account.replace("DATA", str(tmp_path))
     run(context, "create_account", {"user": "horaedb", "home": "/new"})
     run(context, "remove_data", {"user": "horaedb", "paths": [str(tmp_path)], "confirmed": True})
@@ -213,5 +213,5 @@ def test_data_is_deleted_on_request_without_following_links_in_it(tmp_path, conf
         (tmp_path / folder).mkdir(parents=True)
     (tmp_path / "data").symlink_to("disk")
     (tmp_path / "disk/link").symlink_to("../foreign")
-    run(Context(SimpleNamespace(), "db1", Machine(), check_mode), "remove_data", {"user": "x", "paths": [str(tmp_path / "data")], "confirmed": confirmed})
+    run(Context(SimpleNamespace(), "db1", FakeMachine(), check_mode), "remove_data", {"user": "x", "paths": [str(tmp_path / "data")], "confirmed": confirmed})
     assert (tmp_path / "foreign/files").exists() and len(list(tmp_path.iterdir())) == (1 if deleted else 3)

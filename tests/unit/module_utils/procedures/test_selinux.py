@@ -37,29 +37,29 @@ def machine(tmp_path):
     return host
 
 
-def changes(machine, host="db1", check_mode=False, **options):
+def configure(machine, host="db1", check_mode=False, **options):
     context = Context(TOPOLOGY, host, machine, check_mode)
     selinux.configure_selinux(context, **options)
     return context.changed
 
 
 def test_the_module_is_installed_once_and_removed(machine):
-    assert changes(machine, check_mode=True) and machine.commands == []
-    assert changes(machine) and not changes(machine)
+    assert configure(machine, check_mode=True) and machine.commands == []
+    assert configure(machine) and not configure(machine)
     assert "nnp_transition" in machine.module and "name_connect" in machine.module
     assert '"/srv/db[.]1(/.*)?" any (system_u object_r usr_t' in machine.module and '"/data/log(/.*)?" any (system_u object_r var_log_t' in machine.module
     assert machine.commands[-1][0] == "restorecon" and set(machine.commands[-1][3:]) == {"/srv/db.1", "/data/log"}
-    assert changes(machine, remove=True) and not changes(machine, remove=True)
+    assert configure(machine, remove=True) and not configure(machine, remove=True)
     assert (machine.module, machine.names("/etc/selinux")) == (None, [])
 
 
 def test_a_member_in_the_usual_directories_needs_no_module(machine):
-    assert not changes(machine, "meta1")
+    assert not configure(machine, "meta1")
 
 
 def test_a_failed_relabelling_is_repeated(machine):
     machine.failing = "restorecon"
     with pytest.raises(ProcedureFailed):
-        changes(machine)
+        configure(machine)
     machine.failing = ""
-    assert changes(machine) and machine.commands[-1][0] == "restorecon"
+    assert configure(machine) and machine.commands[-1][0] == "restorecon"

@@ -29,7 +29,7 @@ from tests.unit.helpers.etcd_server import etcd, topology
 ANN = Operation("aaaa", "restart.yml", "ann", "laptop", "2026-11-24T10:00:00Z", "laptop boot1", 100, "1")
 BOB = Operation("bbbb", "site.yml --limit db1", "bob", "ci", "2026-11-24T10:05:00Z", "ci boot2", 200, "2")
 # etcd's minimum lease; shorter leases are extended to it.
-SHORTEST = 2
+MIN_TTL = 2
 
 
 @pytest.fixture(scope="module")
@@ -53,7 +53,7 @@ def lock(cluster: Topology, tmp_path: pathlib.Path) -> OperationLock:
     return OperationLock(cluster, folder=str(tmp_path))
 
 
-def entries(cluster: Topology) -> dict[str, JournalEntry]:
+def entries_by_id(cluster: Topology) -> dict[str, JournalEntry]:
     return {entry.operation.id: entry for entry in journal.Journal(cluster).entries()}
 
 
@@ -70,8 +70,8 @@ def test_a_second_operation_is_refused_with_details_of_the_first(lock: Operation
 def test_acquiring_the_lock_twice_keeps_the_first_journal_entry(lock: OperationLock, cluster: Topology) -> None:
     """A run must not be refused by its own lock, or add a second entry with another time."""
     lock.acquire_lock(ANN, lives=True)
-    again = lock.acquire_lock(replace(ANN, since="2026-11-24T10:00:09Z"), lives=True)
-    assert again == ANN
+    second_result = lock.acquire_lock(replace(ANN, since="2026-11-24T10:00:09Z"), lives=True)
+    assert second_result == ANN
     assert len(journal.Journal(cluster).entries()) == 1
 
 
@@ -83,8 +83,8 @@ def test_a_lock_that_is_taken_over_stops_its_former_holder(lock: OperationLock, 
         lock.renew_lock(ANN, "restart db2")
     assert lost.value.holder == BOB
     lock.renew_lock(BOB, "restart db1")
-    assert entries(cluster)[ANN.id].result == journal.INTERRUPTED
-    assert entries(cluster)[ANN.id].steps == ()
+    assert entries_by_id(cluster)[ANN.id].result == journal.INTERRUPTED
+    assert entries_by_id(cluster)[ANN.id].steps == ()
 
 
 def test_a_suspended_run_stops_if_another_run_has_finished_since(lock: OperationLock, cluster: Topology) -> None:
@@ -97,7 +97,7 @@ def test_a_suspended_run_stops_if_another_run_has_finished_since(lock: Operation
     with pytest.raises(operation_lock.Lost, match="another run has changed this cluster"):
         lock.release_lock(ANN, journal.OK, "", {}, {})
     assert operation_lock.EtcdLock(cluster, 5).holder() is None
-    assert entries(cluster)[ANN.id].result == journal.INTERRUPTED
+    assert entries_by_id(cluster)[ANN.id].result == journal.INTERRUPTED
 
 
 def test_a_takeover_with_another_id_is_refused(lock: OperationLock) -> None:
@@ -109,27 +109,27 @@ def test_a_takeover_with_another_id_is_refused(lock: OperationLock) -> None:
 
 def test_the_lock_of_a_dead_controller_expires(lock: OperationLock, cluster: Topology) -> None:
     """Without a lease on the key, a dead controller would block the cluster permanently."""
-    lock.acquire_lock(ANN, lives=True, ttl=SHORTEST)
+    lock.acquire_lock(ANN, lives=True, ttl=MIN_TTL)
     deadline = time.monotonic() + 15
     while True:
         try:
             lock.acquire_lock(BOB, lives=True)
             break
         except operation_lock.Held:
-            assert time.monotonic() < deadline, "the lock doesn't run out"
+            assert time.monotonic() < deadline, "the lock didn't expire"
             time.sleep(0.2)
-    assert entries(cluster)[ANN.id].result == journal.INTERRUPTED
+    assert entries_by_id(cluster)[ANN.id].result == journal.INTERRUPTED
 
 
 def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock) -> None:
     """A long rolling restart must not lose its lock halfway, and a reboot needs a longer lease."""
-    lock.acquire_lock(ANN, lives=True, ttl=SHORTEST)
+    lock.acquire_lock(ANN, lives=True, ttl=MIN_TTL)
     began = time.monotonic()
-    while time.monotonic() < began + 2 * SHORTEST:
-        lock.renew_lock(ANN, "restart meta1", ttl=SHORTEST)
+    while time.monotonic() < began + 2 * MIN_TTL:
+        lock.renew_lock(ANN, "restart meta1", ttl=MIN_TTL)
         time.sleep(0.3)
     lock.renew_lock(ANN, "reboot db1", ttl=60)
-    time.sleep(2 * SHORTEST)
+    time.sleep(2 * MIN_TTL)
     with pytest.raises(operation_lock.Held):
         lock.acquire_lock(BOB, lives=True)
 
@@ -150,7 +150,7 @@ def test_a_finished_operation_records_steps_and_versions_and_frees_the_lock(lock
     before = {"db1": {"horaedb": {"version": "2.1.0", "generation": "old"}}}
     after = {"db1": {"horaedb": {"version": "2.2.0", "generation": "new"}}}
     lock.release_lock(ANN, journal.OK, "", before, after)
-    entry = entries(cluster)[ANN.id]
+    entry = entries_by_id(cluster)[ANN.id]
     assert (entry.result, entry.before, entry.after) == (journal.OK, before, after)
     assert [step.name for step in entry.steps] == ["restart db1", "restart db2"]
     assert all(step.seconds is not None for step in entry.steps)
@@ -162,7 +162,7 @@ def test_a_failed_operation_records_the_step_that_failed(lock: OperationLock, cl
     lock.acquire_lock(ANN, lives=True)
     lock.renew_lock(ANN, "restart db1")
     lock.release_lock(ANN, journal.FAILED, "db1: it crashed\nlast words", {}, {})
-    entry = entries(cluster)[ANN.id]
+    entry = entries_by_id(cluster)[ANN.id]
     assert entry.steps[-1].seconds is None
     lines = entry.lines()
     assert "FAILED during: restart db1" in lines[0]
@@ -179,11 +179,11 @@ def test_a_refused_operation_leaves_no_lock_and_no_journal_entry(lock: Operation
 
 def test_journal_times_come_from_the_clock_of_the_controller(lock: OperationLock, cluster: Topology, tmp_path: pathlib.Path) -> None:
     """A step may begin on one host and end on another, and their clocks may be minutes apart."""
-    late = journal.clock("2026-11-24T10:00:10Z")
-    held = lock.acquire_lock(ANN, lives=True)
-    OperationLock(cluster, now=journal.clock("2026-11-24T10:00:07Z"), folder=str(tmp_path)).renew_lock(held, "restart db1")
-    OperationLock(cluster, now=late, folder=str(tmp_path)).release_lock(held, journal.OK, "", {}, {})
-    entry = entries(cluster)["aaaa"]
+    end_clock = journal.clock("2026-11-24T10:00:10Z")
+    operation = lock.acquire_lock(ANN, lives=True)
+    OperationLock(cluster, now=journal.clock("2026-11-24T10:00:07Z"), folder=str(tmp_path)).renew_lock(operation, "restart db1")
+    OperationLock(cluster, now=end_clock, folder=str(tmp_path)).release_lock(operation, journal.OK, "", {}, {})
+    entry = entries_by_id(cluster)["aaaa"]
     assert entry.steps[0].began == "2026-11-24T10:00:07Z" and 3 <= (entry.steps[0].seconds or 0) < 13
     assert "2026-11-24T10:00:00Z" < str(entry.ended) < "2026-11-24T10:01:00Z"
     with pytest.raises(ValueError, match="now .*yesterday"):
@@ -217,19 +217,19 @@ def test_status_is_empty_if_no_member_responds() -> None:
     assert operation_lock.status(topology(free_port()), 1, 10) == {"operation": None, "journal": [], "snapshot": None}
 
 
-@pytest.mark.parametrize(("known", "asked"), [(False, 1), (True, 0)])
-def test_a_member_known_to_be_unreachable_is_queried_last(port: int, known: bool, asked: int) -> None:
+@pytest.mark.parametrize(("known_unreachable", "expected_connections"), [(False, 1), (True, 0)])
+def test_a_member_known_to_be_unreachable_is_queried_last(port: int, known_unreachable: bool, expected_connections: int) -> None:
     """Waiting for a silent member on every request made status.yml take 8 s longer, just when an operator is looking for a fault."""
-    with socket.create_server(("127.0.0.1", 0)) as hole:
-        cluster = topology(hole.getsockname()[1], port)
-        operation_lock.status(cluster, 0.5, 10, [cluster.members[0].host] if known else [])
-        hole.setblocking(False)
+    with socket.create_server(("127.0.0.1", 0)) as silent_server:
+        cluster = topology(silent_server.getsockname()[1], port)
+        operation_lock.status(cluster, 0.5, 10, [cluster.members[0].host] if known_unreachable else [])
+        silent_server.setblocking(False)
         connections = 0
         with contextlib.suppress(BlockingIOError):
             while True:
-                hole.accept()[0].close()
+                silent_server.accept()[0].close()
                 connections += 1
-    assert connections == asked
+    assert connections == expected_connections
 
 
 # Until the cluster exists, the lock is a file on the host.
@@ -262,13 +262,13 @@ def test_a_restore_has_one_journal_entry(lock: OperationLock, cluster: Topology)
     assert [(entry.operation, entry.result) for entry in journal.Journal(cluster).entries()] == [(ANN, journal.OK)]
 
 
-class Restarting:
+class RestartingMember:
     """A member's client port that refuses connections for a moment, as during a restart by systemd. The port stays bound, so that no other process takes it."""
 
     def __init__(self, etcd_port: int, seconds: float) -> None:
-        held = socket.socket()
-        held.bind(("127.0.0.1", 0))
-        self.port = held.getsockname()[1]
+        bound_socket = socket.socket()
+        bound_socket.bind(("127.0.0.1", 0))
+        self.port = bound_socket.getsockname()[1]
         upstream = "http://127.0.0.1:%d" % etcd_port
 
         class Relay(BaseHTTPRequestHandler):
@@ -284,9 +284,9 @@ class Restarting:
 
         def listen() -> None:
             time.sleep(seconds)
-            self.server = ThreadingHTTPServer(held.getsockname(), Relay, bind_and_activate=False)
+            self.server = ThreadingHTTPServer(bound_socket.getsockname(), Relay, bind_and_activate=False)
             self.server.socket.close()
-            self.server.socket = held
+            self.server.socket = bound_socket
             self.server.server_activate()
             self.server.serve_forever(0.02)
 
@@ -299,26 +299,26 @@ class Restarting:
         self._thread.join()
 
 
-@pytest.mark.parametrize("act", ["begin", "step", "end", "drop", "downtime"])
-def test_lock_and_downtime_calls_wait_for_a_restarting_member(cluster: Topology, port: int, tmp_path: pathlib.Path, act: str) -> None:
+@pytest.mark.parametrize("action", ["begin", "step", "end", "drop", "downtime"])
+def test_lock_and_downtime_calls_wait_for_a_restarting_member(cluster: Topology, port: int, tmp_path: pathlib.Path, action: str) -> None:
     """The restart of a single member, or the reboot of the only host, must not end an operation at its next step."""
-    before = OperationLock(cluster, folder=str(tmp_path))
-    if act != "begin":
-        before.acquire_lock(ANN, lives=True)
-    member = Restarting(port, 1.2)
-    only = topology(member.port)
-    lock = OperationLock(only, 2, folder=str(tmp_path))
+    first_lock = OperationLock(cluster, folder=str(tmp_path))
+    if action != "begin":
+        first_lock.acquire_lock(ANN, lives=True)
+    member = RestartingMember(port, 1.2)
+    single_member = topology(member.port)
+    lock = OperationLock(single_member, 2, folder=str(tmp_path))
     began = time.monotonic()
-    if act == "begin":
+    if action == "begin":
         lock.acquire_lock(ANN, lives=True)
-    elif act == "step":
+    elif action == "step":
         lock.renew_lock(ANN, "reboot db1")
-    elif act == "end":
+    elif action == "end":
         assert lock.release_lock(ANN, journal.OK, "", {}, {})
-    elif act == "drop":
+    elif action == "drop":
         lock.release_unused_lock(ANN)
     else:
-        downtime.change(only, "db1", downtime.Downtime("2026-11-24T10:00:00Z", "ann"), 2)
+        downtime.change(single_member, "db1", downtime.Downtime("2026-11-24T10:00:00Z", "ann"), 2)
     assert 1 < time.monotonic() - began < 5
     member.stop()
 
@@ -340,7 +340,7 @@ def test_the_lock_file_is_released_if_no_cluster_responds(tmp_path: pathlib.Path
     began = time.monotonic()
     with pytest.raises(CallFailed):
         lock.release_lock(ANN, journal.FAILED, "meta1: it crashed", {}, {})
-    assert time.monotonic() - began < 2, "nobody waits for a cluster that there never was"
+    assert time.monotonic() - began < 2, "the release must not wait for a cluster that never existed"
     lock.acquire_lock(BOB, lives=False)
 
 
@@ -421,14 +421,14 @@ def test_a_record_write_succeeds_although_its_response_was_lost(cluster: Topolog
     """A run must not mistake its own write for a change by another run."""
     original_replace, lost = Etcd.replace, []
 
-    def replace_(self: Etcd, *arguments: object) -> bool:
+    def replace_and_lose_response(self: Etcd, *arguments: object) -> bool:
         replaced = original_replace(self, *arguments)  # type: ignore[arg-type]
         if not lost:
             lost.append(replaced)
             raise Unreachable("etcd", "the answer was lost")
         return replaced
 
-    monkeypatch.setattr(Etcd, "replace", replace_)
+    monkeypatch.setattr(Etcd, "replace", replace_and_lose_response)
     ours, theirs = (Assignment(cluster.cluster, "static", {0: node}, (node,)) for node in ("db1:8831", "db2:8831"))
     assert assignment.write(cluster, ours, 0, 1) and lost == [True]
     assert not assignment.write(cluster, theirs, 0, 1)

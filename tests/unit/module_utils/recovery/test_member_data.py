@@ -27,7 +27,7 @@ def run(command: list[str]) -> tuple[int, str, str]:
 
 
 @pytest.fixture(scope="module")
-def lost(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
+def stopped_member_dir(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
     """A directory with the data directory of a stopped member and an older snapshot."""
     folder = tmp_path_factory.mktemp("lost")
     with etcd(folder) as port:
@@ -42,14 +42,14 @@ def lost(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
 
 
 @pytest.fixture
-def data_dir(lost: pathlib.Path, tmp_path: pathlib.Path) -> pathlib.Path:
-    subprocess.run(["cp", "-r", str(lost / "etcd"), str(tmp_path / "etcd")], check=True)
+def data_dir(stopped_member_dir: pathlib.Path, tmp_path: pathlib.Path) -> pathlib.Path:
+    subprocess.run(["cp", "-r", str(stopped_member_dir / "etcd"), str(tmp_path / "etcd")], check=True)
     return tmp_path
 
 
-def test_sources_are_sorted_by_revision_with_the_newest_first(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
+def test_sources_are_sorted_by_revision_with_the_newest_first(stopped_member_dir: pathlib.Path, data_dir: pathlib.Path) -> None:
     """An old snapshot must not be chosen if a member has newer data."""
-    sources, unreadable = member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)
+    sources, unreadable = member_data.sources(str(data_dir), str(stopped_member_dir / "snapshots"), "etcdctl", run)
     assert unreadable == []
     assert [source.kind for source in sources] == ["database", "snapshot"]
     assert sources[0].revision > sources[1].revision > 0
@@ -57,18 +57,18 @@ def test_sources_are_sorted_by_revision_with_the_newest_first(lost: pathlib.Path
 
 
 @pytest.mark.parametrize("kind", ["database", "snapshot"])
-def test_a_restore_installs_the_metadata_and_keeps_the_old_data(lost: pathlib.Path, data_dir: pathlib.Path, kind: str) -> None:
+def test_a_restore_installs_the_metadata_and_keeps_the_old_data(stopped_member_dir: pathlib.Path, data_dir: pathlib.Path, kind: str) -> None:
     """The restored member needs a database with its keys and a WAL to start from."""
     source = next(
         candidate.path
-        for candidate in member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)[0]
+        for candidate in member_data.sources(str(data_dir), str(stopped_member_dir / "snapshots"), "etcdctl", run)[0]
         if candidate.kind == kind
     )
     for time in ("first", "again"):
         member_data.stage(str(data_dir), source, [NODE], MEMBER, "etcdctl", run)
-        aside = member_data.switch(str(data_dir), getpass.getuser(), time)
-        assert aside == str(data_dir / ("replaced-" + time))
-        assert (pathlib.Path(aside) / "etcd" / "member" / "snap" / "db").is_file()
+        replaced_dir = member_data.switch(str(data_dir), getpass.getuser(), time)
+        assert replaced_dir == str(data_dir / ("replaced-" + time))
+        assert (pathlib.Path(replaced_dir) / "etcd" / "member" / "snap" / "db").is_file()
     assert NODE.encode() in (data_dir / "etcd" / "member" / "snap" / "db").read_bytes()
     assert list((data_dir / "wal").glob("*.wal"))
     assert not (data_dir / "restore").exists()
@@ -85,7 +85,7 @@ def test_a_restore_killed_between_its_two_renames_finds_its_source_again(data_di
 
 
 @pytest.mark.parametrize(
-    ("spoil", "nodes", "says"),
+    ("damage", "nodes", "message"),
     [
         (lambda data: data[:-4096], [NODE], "checksum"),
         (lambda data: data[:5000] + b"x" + data[5001:], [NODE], "checksum"),
@@ -94,26 +94,26 @@ def test_a_restore_killed_between_its_two_renames_finds_its_source_again(data_di
     ],
 )
 def test_a_damaged_or_foreign_snapshot_is_refused_and_changes_nothing(
-    lost: pathlib.Path, data_dir: pathlib.Path, tmp_path_factory: pytest.TempPathFactory, spoil: object, nodes: list[str], says: str
+    stopped_member_dir: pathlib.Path, data_dir: pathlib.Path, tmp_path_factory: pytest.TempPathFactory, damage: object, nodes: list[str], message: str
 ) -> None:
     source = tmp_path_factory.mktemp("spoiled") / "source"
-    source.write_bytes(spoil((lost / "snapshots" / "20261124T100000Z.snapshot").read_bytes()))  # type: ignore[operator]
-    with pytest.raises(UnfitSource, match=says):
+    source.write_bytes(damage((stopped_member_dir / "snapshots" / "20261124T100000Z.snapshot").read_bytes()))  # type: ignore[operator]
+    with pytest.raises(UnfitSource, match=message):
         member_data.stage(str(data_dir), str(source), nodes, MEMBER, "etcdctl", run)
     assert sorted(path.name for path in data_dir.iterdir()) == ["etcd"]
 
 
-def test_a_missing_or_broken_database_does_not_hide_a_snapshot(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
-    [snapshot], unreadable = member_data.sources(str(data_dir / "not there"), str(lost / "snapshots"), "etcdctl", run)
+def test_a_missing_or_broken_database_does_not_hide_a_snapshot(stopped_member_dir: pathlib.Path, data_dir: pathlib.Path) -> None:
+    [snapshot], unreadable = member_data.sources(str(data_dir / "not there"), str(stopped_member_dir / "snapshots"), "etcdctl", run)
     assert snapshot.kind == "snapshot" and unreadable == []
     (data_dir / "etcd" / "member" / "snap" / "db").write_bytes(b"x" * 8192)
-    [again], unreadable = member_data.sources(str(data_dir), str(lost / "snapshots"), "etcdctl", run)
-    assert again == snapshot and len(unreadable) == 1 and "member/snap/db can't be restored from" in unreadable[0]
+    [remaining_source], unreadable = member_data.sources(str(data_dir), str(stopped_member_dir / "snapshots"), "etcdctl", run)
+    assert remaining_source == snapshot and len(unreadable) == 1 and "member/snap/db can't be restored from" in unreadable[0]
 
 
-def test_a_static_cluster_refuses_metadata_from_before_a_node_was_moved(lost: pathlib.Path, data_dir: pathlib.Path) -> None:
+def test_a_static_cluster_refuses_metadata_from_before_a_node_was_moved(stopped_member_dir: pathlib.Path, data_dir: pathlib.Path) -> None:
     """Its shards would be mapped to an address without a data node, and every playbook would refuse to fix that."""
-    source, nodes = str(lost / "snapshots" / "20261124T100000Z.snapshot"), [NODE, "192.0.2.22:18831"]
+    source, nodes = str(stopped_member_dir / "snapshots" / "20261124T100000Z.snapshot"), [NODE, "192.0.2.22:18831"]
     with pytest.raises(UnfitSource, match="192.0.2.22:18831"):
         member_data.stage(str(data_dir), source, nodes, MEMBER, "etcdctl", run, static=True)
     assert sorted(path.name for path in data_dir.iterdir()) == ["etcd"]

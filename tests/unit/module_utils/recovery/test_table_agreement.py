@@ -23,29 +23,32 @@ from tests.unit.helpers.cluster_world import World, ok
 from tests.unit.helpers.etcd_server import etcd
 
 # As HoraeDB 2.1.0 writes them.
-START = "HoraeDB server tries starting with config:Config { node: NodeInfo { addr: ... } }\n"
-REFUSED = (
+START_LINE = "HoraeDB server tries starting with config:Config { node: NodeInfo { addr: ... } }\n"
+MISSING_TABLE_LINE = (
     "2026-12-22 00:18:07.491 ERRO [src/catalog/src/table_operator.rs:96] TableOperator failed to open a missing table, table_id:%d, "
     "schema_id:SchemaId(0), shard_id:%d\n"
 )
 
 
-def now() -> str:
+def started_line() -> str:
     return datetime.now().strftime("%Y-%m-%d %H:%M:%S.000 INFO [src/server/src/server.rs:1] started\n")
 
 
-class Tables(World):
+class TableWorld(World):
     """Data node db1 has the shards 0, 3 and 6."""
 
     def __init__(self) -> None:
         super().__init__()
         # In milliseconds; half a minute before most processes in these tests start.
-        self.made = int((time.time() - 30) * 1000)
+        self.created_at = int((time.time() - 30) * 1000)
         self.listed = {0: {10: "kept"}, 3: {11: "dropped", 12: "also_kept"}, 6: {}}
 
     def answer_more(self, host: str, method: str, path: str, body: Any) -> Any:
         if path == "/api/v1/getShardTables":
-            entries = {shard: [{"ID": number, "Name": name, "CreatedAt": self.made, "PartitionInfo": {}} for number, name in tables.items()] for shard, tables in self.listed.items()}
+            entries = {
+                shard: [{"ID": number, "Name": name, "CreatedAt": self.created_at, "PartitionInfo": {}} for number, name in tables.items()]
+                for shard, tables in self.listed.items()
+            }
             return ok({str(shard): {"Shard": {}, "Tables": tables} for shard, tables in entries.items()})
         return super().answer_more(host, method, path, body)
 
@@ -55,24 +58,24 @@ class Tables(World):
 
 
 @pytest.fixture
-def tables() -> Iterator[Tables]:
-    world = Tables()
+def tables() -> Iterator[TableWorld]:
+    world = TableWorld()
     yield world
     world.stop()
 
 
-def agreement(world: Tables, log: pathlib.Path) -> TableAgreement:
+def agreement(world: TableWorld, log: pathlib.Path) -> TableAgreement:
     return TableAgreement(world.topology, "db1", str(log), 2.0)
 
 
-def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: Tables, tmp_path: pathlib.Path) -> None:
+def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: TableWorld, tmp_path: pathlib.Path) -> None:
     """A slow shard must not lose tables. Errors of an older process or a single failed attempt don't count, and a new table with the same name is kept."""
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
-    log.write_text(START + 9 * REFUSED % (*9 * (12, 3),) + START + now() + REFUSED % (11, 3))
+    log.write_text(START_LINE + 9 * MISSING_TABLE_LINE % (*9 * (12, 3),) + START_LINE + started_line() + MISSING_TABLE_LINE % (11, 3))
     assert agreement(tables, log).look(0).missing == ()
-    with log.open("a") as more:
-        more.write(REFUSED % (11, 3))
+    with log.open("a") as stream:
+        stream.write(MISSING_TABLE_LINE % (11, 3))
     report = agreement(tables, log).look(0)
     assert ([table.name for table in report.missing], report.mapped, report.listed) == (["dropped"], (0, 3, 6), 3)
     assert report.stuck and report.proved
@@ -87,12 +90,12 @@ def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: Tables, tmp_p
     assert (next_report.missing, next_report.stuck) == ((), True)
 
 
-def test_a_newly_created_table_does_not_prove_the_disk_is_mounted(tables: Tables, tmp_path: pathlib.Path) -> None:
+def test_a_newly_created_table_does_not_prove_the_disk_is_mounted(tables: TableWorld, tmp_path: pathlib.Path) -> None:
     """The tables of an unmounted disk must not be forgotten because a new table was created in its absence."""
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[0] = tables.nodes["db1"].shards[3] = "Opening"
     started = (datetime.now() - timedelta(seconds=60)).strftime("%Y-%m-%d %H:%M:%S.000 INFO [src/server/src/server.rs:1] started\n")
-    log.write_text(START + started + "".join(2 * REFUSED % (*2 * missing,) for missing in ((10, 0), (11, 3), (12, 3))))
+    log.write_text(START_LINE + started + "".join(2 * MISSING_TABLE_LINE % (*2 * missing,) for missing in ((10, 0), (11, 3), (12, 3))))
     tables.listed[6] = {20: "made_since"}
     report = agreement(tables, log).look(0)
     assert len(report.missing) == 3 and not report.proved
@@ -100,7 +103,7 @@ def test_a_newly_created_table_does_not_prove_the_disk_is_mounted(tables: Tables
 
 @pytest.mark.parametrize(("store", "consent", "forgotten"), [("Local", False, False), ("Local", True, True), ("S3", False, False), ("S3", True, True)])
 def test_forgetting_tables_of_possibly_unavailable_storage_requires_consent(
-    tables: Tables, tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str], store: str, consent: bool, forgotten: bool
+    tables: TableWorld, tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str], store: str, consent: bool, forgotten: bool
 ) -> None:
     """repair.yml must not make HoraeMeta forget the tables of an unmounted disk or an unavailable bucket without the operator's consent."""
     log = tmp_path / "horaedb.log"
@@ -108,7 +111,7 @@ def test_forgetting_tables_of_possibly_unavailable_storage_requires_consent(
     missing = ((10, 0), (11, 3), (12, 3)) if store == "Local" else ((11, 3),)
     for _table, shard in missing:
         tables.nodes["db1"].shards[shard] = "Opening"
-    log.write_text(START + now() + "".join(2 * REFUSED % (*2 * ids,) for ids in missing))
+    log.write_text(START_LINE + started_line() + "".join(2 * MISSING_TABLE_LINE % (*2 * ids,) for ids in missing))
     topology = tables.topology.to_dict()
     for node in topology["nodes"]:
         node["store"] = store
@@ -120,32 +123,32 @@ def test_forgetting_tables_of_possibly_unavailable_storage_requires_consent(
     assert forgotten or "-e horaedb_forget_tables=db1" in result["msg"]
 
 
-def test_the_wait_for_missing_tables_outlasts_the_request_timeout(tables: Tables, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_wait_for_missing_tables_outlasts_the_request_timeout(tables: TableWorld, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(table_agreement, "INTERVAL", 0.1)
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
-    threading.Timer(1.5, lambda: log.write_text(START + 2 * REFUSED % (*2 * (11, 3),))).start()
+    threading.Timer(1.5, lambda: log.write_text(START_LINE + 2 * MISSING_TABLE_LINE % (*2 * (11, 3),))).start()
     report = TableAgreement(tables.topology, "db1", str(log), 0.5).look(10)
     assert [table.name for table in report.missing] == ["dropped"]
 
 
-def test_an_open_shard_has_no_missing_tables(tables: Tables, tmp_path: pathlib.Path) -> None:
+def test_an_open_shard_has_no_missing_tables(tables: TableWorld, tmp_path: pathlib.Path) -> None:
     """Log entries from before the shard opened are outdated."""
     log = tmp_path / "horaedb.log"
-    log.write_text(START + 5 * REFUSED % (*5 * (11, 3),))
+    log.write_text(START_LINE + 5 * MISSING_TABLE_LINE % (*5 * (11, 3),))
     assert agreement(tables, log).look(0).missing == ()
 
 
 def test_a_node_that_opened_shards_before_the_restore_is_detected(tmp_path: pathlib.Path) -> None:
     """A data node must not keep serving tables that HoraeMeta no longer has after its restore."""
     log = tmp_path / "horaedb.log"
-    then = datetime.now() - timedelta(seconds=60)
-    opened = then.strftime("%Y-%m-%d %H:%M:%S.123 INFO [src/catalog/src/table_operator.rs:103] Open shard finish, shard id:0, cost:5ms\n")
+    minute_ago = datetime.now() - timedelta(seconds=60)
+    opened = minute_ago.strftime("%Y-%m-%d %H:%M:%S.123 INFO [src/catalog/src/table_operator.rs:103] Open shard finish, shard id:0, cost:5ms\n")
     # If the log is longer than the part that is read, the process counts as older.
-    assert opened_before(str(log), then)
-    log.write_text(START + opened)
-    assert opened_before(str(log), datetime.now()) and not opened_before(str(log), then - timedelta(seconds=5))
-    log.write_text(START + opened + START)
+    assert opened_before(str(log), minute_ago)
+    log.write_text(START_LINE + opened)
+    assert opened_before(str(log), datetime.now()) and not opened_before(str(log), minute_ago - timedelta(seconds=5))
+    log.write_text(START_LINE + opened + START_LINE)
     assert not opened_before(str(log), datetime.now())
 
 
@@ -153,16 +156,16 @@ def test_table_ids_are_skipped_once_after_a_restore(world: World, tmp_path: path
     """Otherwise a new table could get the ID and the rows of a table that the restored metadata doesn't contain."""
     with etcd(tmp_path) as port:
         world.real_etcd = "http://127.0.0.1:%d" % port
-        stored = Etcd(Place(world.real_etcd), Client(5))
+        client = Etcd(Place(world.real_etcd), Client(5))
         mark = tmp_path / "restored"
         key = "%s/%s/TableID" % (world.topology.members[0].root_path, world.topology.cluster)
         mark.touch()
-        assert table_numbers.skip(world.topology, str(tmp_path), 5.0) and stored.get(key) is None
-        stored.put(key, "40")
+        assert table_numbers.skip(world.topology, str(tmp_path), 5.0) and client.get(key) is None
+        client.put(key, "40")
         mark.write_text("")
-        assert [table_numbers.skip(world.topology, str(tmp_path), 5.0) for _again in range(2)] == [True, False]
+        assert [table_numbers.skip(world.topology, str(tmp_path), 5.0) for _attempt in range(2)] == [True, False]
         # The restore is unfinished until the data nodes have the same tables.
         assert table_numbers.unfinished(str(tmp_path))
-        assert [table_numbers.end(str(tmp_path)) for _again in range(2)] == [True, False] and not mark.exists()
-        counter = stored.get(key)
+        assert [table_numbers.end(str(tmp_path)) for _attempt in range(2)] == [True, False] and not mark.exists()
+        counter = client.get(key)
         assert counter is not None and int(counter.value) == 40 + table_numbers.SKIPPED

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
@@ -15,15 +14,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair.rename impo
 from tests.unit.helpers.repair_world import RepairWorld
 
 
-@pytest.fixture
-def world() -> Iterator[RepairWorld]:
-    repair_world = RepairWorld()
-    repair_world.remember()
-    yield repair_world
-    repair_world.stop()
-
-
-def renamed(world: RepairWorld) -> tuple[Topology, Node]:
+def topology_with_renamed_node(world: RepairWorld) -> tuple[Topology, Node]:
     """Return a topology in which db2 has a new name, and that node."""
     original = world.topology
     changed = tuple(
@@ -35,7 +26,7 @@ def renamed(world: RepairWorld) -> tuple[Topology, Node]:
 
 def test_a_rename_unmaps_the_shards_and_records_them_for_the_new_name(world: RepairWorld) -> None:
     """HoraeMeta must not keep them mapped to a name that never returns, and a repair must know their owner."""
-    topology, node = renamed(world)
+    topology, node = topology_with_renamed_node(world)
     with pytest.raises(NotRestored, match="HoraeDB on db2 is running"):
         rename(topology, node, 1)
     assert rename(topology, node, 1, check_mode=True) == (1, 4, 7) and len(world.view) == 8
@@ -49,14 +40,14 @@ def test_a_rename_unmaps_the_shards_and_records_them_for_the_new_name(world: Rep
 
 def test_restoring_the_former_name_undoes_a_rename(world: RepairWorld) -> None:
     """After the inventory is reverted, the shards must still belong to the node."""
-    topology, node = renamed(world)
+    topology, node = topology_with_renamed_node(world)
     world.nodes["db2"].http.stop()
     rename(topology, node, 1)
     assert plan.plan(world.topology, observe(world.topology, 1)).lost == {1: "db2", 4: "db2", 7: "db2"}
 
 
 def test_a_rename_without_an_assignment_record_is_refused_with_the_reason(world: RepairWorld) -> None:
-    topology, node = renamed(world)
+    topology, node = topology_with_renamed_node(world)
     world.nodes["db2"].http.stop()
     world.kv.clear()
     with pytest.raises(NotRestored, match="no record of its shards"):

@@ -13,10 +13,10 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.shard_s
 
 from tests.unit.helpers.cluster_world import Reply, World, ok
 
-SECOND = ClusterEntry("second", 1, 2, "static", 100)
+SECOND_CLUSTER = ClusterEntry("second", 1, 2, "static", 100)
 
 
-class Scheduler(World):
+class SchedulerWorld(World):
     """A fake cluster with the scheduler state that the leader keeps in memory."""
 
     def __init__(self, topology_type: str = "dynamic") -> None:
@@ -33,16 +33,16 @@ class Scheduler(World):
                 self.affinities.update({affinity["shardID"]: affinity["numAllowedOtherShards"] for affinity in body})
             elif method == "DELETE":
                 self.affinities = {shard: others for shard, others in self.affinities.items() if shard not in body["shardIDs"]}
-            listed = [{"shardID": shard, "numAllowedOtherShards": others} for shard, others in self.affinities.items()]
-            return ok({"rebalanced_scheduler": {"Affinities": listed}, "reopen_scheduler": {"Affinities": []}})
+            affinities = [{"shardID": shard, "numAllowedOtherShards": others} for shard, others in self.affinities.items()]
+            return ok({"rebalanced_scheduler": {"Affinities": affinities}, "reopen_scheduler": {"Affinities": []}})
         return super().answer_more(host, method, path, body)
 
 
 @pytest.fixture
-def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[Scheduler]:
+def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[SchedulerWorld]:
     monkeypatch.setattr(shard_schedule, "SETTLED", 0.2)
     monkeypatch.setattr(shard_schedule, "LOOK", 0.05)
-    scheduler = Scheduler()
+    scheduler = SchedulerWorld()
     yield scheduler
     scheduler.stop()
 
@@ -51,14 +51,14 @@ def schedule(world: World, check_mode: bool = False) -> ShardSchedule:
     return ShardSchedule(world.topology, 0.5, check_mode)
 
 
-def test_the_scheduler_is_frozen_and_resumed(world: Scheduler) -> None:
+def test_the_scheduler_is_frozen_and_resumed(world: SchedulerWorld) -> None:
     assert schedule(world, check_mode=True).freeze(True) and not world.frozen
     assert schedule(world).freeze(True) and world.frozen
     assert not schedule(world).freeze(True)
     assert schedule(world).freeze(False) and not world.frozen
 
 
-def test_freezing_is_refused_right_after_a_leader_change(world: Scheduler, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_freezing_is_refused_right_after_a_leader_change(world: SchedulerWorld, monkeypatch: pytest.MonkeyPatch) -> None:
     """The new leader would panic."""
     leaders = iter(["meta1", "meta1", "meta1", *["meta2"] * 9])
     monkeypatch.setattr(leader, "leader_host", lambda *_: next(leaders))
@@ -67,7 +67,7 @@ def test_freezing_is_refused_right_after_a_leader_change(world: Scheduler, monke
     assert not world.frozen
 
 
-def test_a_shard_affinity_is_set_removed_and_validated(world: Scheduler) -> None:
+def test_a_shard_affinity_is_set_removed_and_validated(world: SchedulerWorld) -> None:
     assert schedule(world).allow_others(3, 0)
     assert not schedule(world).allow_others(3, 0)
     assert world.affinities == {3: 0}
@@ -78,7 +78,7 @@ def test_a_shard_affinity_is_set_removed_and_validated(world: Scheduler) -> None
 
 
 def test_scheduling_is_refused_for_a_static_cluster() -> None:
-    static = Scheduler("static")
+    static = SchedulerWorld("static")
     try:
         with pytest.raises(SchedulingRefused, match="static topology"):
             schedule(static)
@@ -86,7 +86,7 @@ def test_scheduling_is_refused_for_a_static_cluster() -> None:
         static.stop()
 
 
-class Entries:
+class FakeClusterApi:
     """A fake of HoraeMeta's API for cluster entries."""
 
     def __init__(self, *entries: ClusterEntry) -> None:
@@ -104,10 +104,10 @@ class Entries:
 
 
 def test_a_cluster_is_created_once_and_only_its_batch_size_changes() -> None:
-    meta: Any = Entries()
-    assert cluster_entry.ensure(meta, SECOND, check_mode=True) and meta.entries == []
-    assert cluster_entry.ensure(meta, SECOND)
-    assert not cluster_entry.ensure(meta, SECOND)
+    meta: Any = FakeClusterApi()
+    assert cluster_entry.ensure(meta, SECOND_CLUSTER, check_mode=True) and meta.entries == []
+    assert cluster_entry.ensure(meta, SECOND_CLUSTER)
+    assert not cluster_entry.ensure(meta, SECOND_CLUSTER)
     assert cluster_entry.ensure(meta, ClusterEntry("second", 1, 2, "static", 200))
     assert meta.batches == [("second", "static", 200)]
     for conflicting in (ClusterEntry("second", 3, 2, "static", 100), ClusterEntry("second", 1, 2, "dynamic", 100)):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import pathlib
-from typing import Any, Callable, Iterator, List
+from typing import Any, Callable, List
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image, run
@@ -12,26 +12,18 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.host impor
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, from_options
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.service import shell_inspection
 
-from tests.unit.helpers.daemon_fakes import FakeWait, Killed, converge, options
+from tests.unit.helpers.daemon_fakes import Killed, converge, options
 from tests.unit.helpers.engine_fakes import EngineHost, archived, image_options, manifest_of, pinned
 
 CANARY = "canary-password"
 
 
-@pytest.fixture(autouse=True)
-def probes(monkeypatch: pytest.MonkeyPatch) -> Iterator[List[EngineHost]]:
-    hosts: List[EngineHost] = []
-    monkeypatch.setattr("os.fsync", lambda _descriptor: None)
-    monkeypatch.setattr(run, "_until_ready", lambda options: FakeWait(hosts[-1]) if options.get("ready") else None)
-    yield hosts
-
-
 @pytest.fixture
-def new_host(tmp_path: pathlib.Path, probes: List[EngineHost]) -> Callable[..., EngineHost]:
+def new_host(tmp_path: pathlib.Path, created_hosts: List[EngineHost]) -> Callable[..., EngineHost]:
     def make(engine: str = "podman") -> EngineHost:
-        probes.append(EngineHost(tmp_path / str(len(probes)), engine))
-        probes[-1].registry = {pinned(number) for number in range(1, 9)}
-        return probes[-1]
+        created_hosts.append(EngineHost(tmp_path / str(len(created_hosts)), engine))
+        created_hosts[-1].registry = {pinned(number) for number in range(1, 9)}
+        return created_hosts[-1]
 
     return make
 
@@ -47,7 +39,7 @@ def test_an_image_is_pulled_verified_and_started_only_once(new_host: Callable[..
     module_options = image_options(pinned(1), engine=engine)
     result = converge(host, module_options)
     assert (result["started"], result["version"], result["stale"]) == (True, "tinyd 1.0", False)
-    assert [words[1] for words in host.commands if words[0].endswith(engine)] == ["pull", "run"]
+    assert [argv[1] for argv in host.commands if argv[0].endswith(engine)] == ["pull", "run"]
     assert pinned(1) in (host.read("/etc/systemd/system/tiny.service") or b"").decode()
     assert manifest_of(host, result["generation"])["image"] == pinned(1)
     points = host.points
@@ -57,10 +49,10 @@ def test_an_image_is_pulled_verified_and_started_only_once(new_host: Callable[..
 
 def test_the_version_check_runs_sandboxed_as_the_user_nobody(host: EngineHost) -> None:
     converge(host, image_options(pinned(1)))
-    command = next(words for words in host.commands if words[1] == "run")
+    command = next(argv for argv in host.commands if argv[1] == "run")
     assert command[-2:] == [pinned(1), "--version"]
     assert {"--cap-drop=all", "--read-only", "--security-opt=no-new-privileges", "--pull=never", "--user=65534:65534"} <= set(command)
-    assert "--entrypoint=/usr/bin/tinyd" in command, "upstream's own entrypoint starts other things as well"
+    assert "--entrypoint=/usr/bin/tinyd" in command, "upstream's entrypoint also starts other programs"
 
 
 def test_an_archive_is_sent_only_to_a_host_that_lacks_its_image(host: EngineHost) -> None:
@@ -89,7 +81,7 @@ def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> Non
 
 
 @pytest.mark.parametrize(
-    ("break_", "words"),
+    ("inject_fault", "message"),
     [
         (lambda host: host.registry.clear(), "podman on this host can't pull .*: Error: initializing source: manifest unknown. Nothing was switched."),
         (lambda host: setattr(host, "login_wanted", "x"), "unauthorized: authentication required. Nothing was switched."),
@@ -97,36 +89,39 @@ def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> Non
         (lambda host: setattr(host, "down", "Cannot connect to the Docker daemon"), "doesn't answer on this host.*Cannot connect"),
     ],
 )
-def test_a_failed_pull_or_verification_leaves_the_old_generation_running(host: EngineHost, break_: Callable[[EngineHost], None], words: str) -> None:
+def test_a_failed_pull_or_verification_leaves_the_old_generation_running(host: EngineHost, inject_fault: Callable[[EngineHost], None], message: str) -> None:
     first = converge(host, image_options(pinned(1)))
-    break_(host)
-    with pytest.raises(Refused, match=words):
+    inject_fault(host)
+    with pytest.raises(Refused, match=message):
         converge(host, image_options(pinned(2), state="restarted"))
     assert (host.systemd.running, host.names("/opt/tiny/generations")) == (first["generation"], [first["generation"]])
-    assert host.images == {pinned(1)}, "what was fetched in vain is removed again"
+    assert host.images == {pinned(1)}, "the unused image is removed"
 
 
 @pytest.mark.parametrize(
-    ("said", "remedy"),
+    ("result", "remedy"),
     [
         (CommandResult(126, "", "Error: OCI runtime error: runc: NoCgroups"), "Install crun"),
         (CommandResult(126, "", "exec /usr/bin/tinyd: exec format error"), "another architecture"),
         (CommandResult(127, "", "crun: executable file `/usr/bin/tinyd` not found: No such file or directory"), "program's path in the image"),
         (CommandResult(124, "", ""), "timed out after 90 s"),
-        (CommandResult(125, "", "docker: Error response from daemon: no room.\n\nRun 'docker run --help' for more information"), "125: docker: Error response from daemon: no room."),
+        (
+            CommandResult(125, "", "docker: Error response from daemon: no room.\n\nRun 'docker run --help' for more information"),
+            "125: docker: Error response from daemon: no room.",
+        ),
         (CommandResult(126, "", 'docker: Error: permission denied.\ntime="x" level=error msg="error waiting"'), "126: docker: Error: permission denied."),
         (CommandResult(3, "", ""), "exit status 3: it printed nothing."),
     ],
 )
-def test_an_image_that_cannot_run_is_explained(said: CommandResult, remedy: str) -> None:
-    assert remedy in image.explain(said)
+def test_an_image_that_cannot_run_is_explained(result: CommandResult, remedy: str) -> None:
+    assert remedy in image.explain(result)
 
 
 def test_the_registry_login_is_only_in_a_temporary_file(host: EngineHost) -> None:
     host.login_wanted = "auth"
     result = converge(host, image_options(pinned(1), image={"username": "me", "password": CANARY}))
     assert result["started"] and json.loads(host.logins[0])["auths"]["registry.example.com"]["auth"]
-    assert not [words for words in host.commands if CANARY in " ".join(words)]
+    assert not [argv for argv in host.commands if CANARY in " ".join(argv)]
     written = b"".join(path.read_bytes() for path in pathlib.Path(host.base).rglob("*") if path.is_file())
     assert CANARY.encode() not in written and b'"auth"' not in written
     assert CANARY not in json.dumps(result)
@@ -154,8 +149,8 @@ def test_a_docker_hub_login_also_covers_the_legacy_address() -> None:
 def test_a_pull_verifies_tls_unless_tls_verify_is_false(host: EngineHost) -> None:
     converge(host, image_options(pinned(1)))
     converge(host, image_options(pinned(2), image={"tls_verify": False}))
-    pulls = [words for words in host.commands if words[1] == "pull"]
-    assert ["--tls-verify=false" in words for words in pulls] == [False, True]
+    pulls = [argv for argv in host.commands if argv[1] == "pull"]
+    assert ["--tls-verify=false" in argv for argv in pulls] == [False, True]
 
 
 def test_a_deleted_image_is_fetched_again_without_a_restart(host: EngineHost) -> None:
@@ -212,7 +207,7 @@ def test_removing_a_daemon_removes_its_images(host: EngineHost) -> None:
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "message"),
     [
         ({"reference": "registry.example.com/tiny:latest"}, "name@sha256"),
         ({"reference": ""}, "name@sha256"),
@@ -220,8 +215,8 @@ def test_removing_a_daemon_removes_its_images(host: EngineHost) -> None:
         ({"program": "tinyd"}, "absolute path"),
     ],
 )
-def test_invalid_image_options_are_refused(host: EngineHost, change: Any, words: str) -> None:
-    with pytest.raises(Refused, match=words):
+def test_invalid_image_options_are_refused(host: EngineHost, change: Any, message: str) -> None:
+    with pytest.raises(Refused, match=message):
         converge(host, image_options(pinned(1), image=change))
     assert host.points == 0
 

@@ -24,18 +24,18 @@ def test_a_lock_timeout_names_the_holder(tmp_path: pathlib.Path) -> None:
         pass
 
 
-def hold(path: str, taken: str) -> None:
+def hold_lock(path: str, marker: str) -> None:
     with locked(path, 5):
-        pathlib.Path(taken).touch()
+        pathlib.Path(marker).touch()
         time.sleep(60)
 
 
 def test_killing_the_holder_releases_the_lock(tmp_path: pathlib.Path) -> None:
-    path, taken = str(tmp_path / ".lock"), tmp_path / "taken"
-    process = multiprocessing.get_context("spawn").Process(target=hold, args=(path, str(taken)))
+    path, marker = str(tmp_path / ".lock"), tmp_path / "taken"
+    process = multiprocessing.get_context("spawn").Process(target=hold_lock, args=(path, str(marker)))
     process.start()
     deadline = time.monotonic() + 20
-    while not taken.exists():
+    while not marker.exists():
         assert time.monotonic() < deadline
         time.sleep(0.02)
     process.kill()
@@ -58,6 +58,7 @@ def test_no_lock_file_is_created_or_written_without_create_and_trace(tmp_path: p
         assert not path.parent.exists()
     with locked(str(path), 1):
         pass
-    before = path.read_text()
+    # This process would write the same text again within a second.
+    path.write_text("former holder")
     with locked(str(path), 1, create=False, trace=False):
-        assert path.read_text() == before
+        assert path.read_text() == "former holder"

@@ -26,7 +26,7 @@ STACK = (
 )
 
 
-def failed_to_run(cause: str) -> str:
+def start_failure_log(cause: str) -> str:
     return (
         META_CONFIG
         + '2026-11-27T09:46:05.650Z\terror\thoraemeta-server/main.go:124\tfail to run server\t{"error": "%s%s"}\n' % (cause, STACK)
@@ -44,8 +44,8 @@ def failed_to_run(cause: str) -> str:
 )
 def test_the_start_error_of_a_member_is_shown_once(cause: str) -> None:
     expected = "2026-11-27T09:46:05.650Z error horaemeta-server/main.go:124 fail to run server: " + cause
-    assert excerpt(failed_to_run(cause), 20) == expected
-    assert excerpt(failed_to_run(cause) * 5, 20) == expected, "of a crash loop once"
+    assert excerpt(start_failure_log(cause), 20) == expected
+    assert excerpt(start_failure_log(cause) * 5, 20) == expected, "a crash loop shows the error once"
 
 
 def test_the_verbose_copy_of_an_error_is_omitted() -> None:
@@ -139,7 +139,7 @@ REFUSED = 'status: Unavailable, message: "error trying to connect: tcp connect e
 
 
 @pytest.mark.parametrize(
-    ("text", "told"),
+    ("text", "expected_end"),
     [
         (
             "2026-11-27 10:25:23.827 ERRO [src/server/src/grpc/meta_event_service/mod.rs:410] Failed to open shard, shard_id:3, err:Server error, "
@@ -164,9 +164,9 @@ REFUSED = 'status: Unavailable, message: "error trying to connect: tcp connect e
         ),
     ],
 )
-def test_all_three_forms_of_rust_backtraces_are_removed(text: str, told: str) -> None:
+def test_all_three_forms_of_rust_backtraces_are_removed(text: str, expected_end: str) -> None:
     output = excerpt(text, 20)
-    assert output.endswith(told)
+    assert output.endswith(expected_end)
     assert "start_thread" not in output and "Backtrace" not in output and "unknown" not in output
 
 

@@ -19,7 +19,7 @@ TCP6 = HEADER + (
 )
 
 
-class Proc:
+class FakeProc:
     """A /proc with one process per socket."""
 
     def __init__(self, files: Dict[str, str], links: Dict[str, str]) -> None:
@@ -36,7 +36,7 @@ class Proc:
         return self._links.get(path)
 
 
-PROC: Any = Proc(
+PROC: Any = FakeProc(
     {"/proc/net/tcp": TCP, "/proc/net/tcp6": TCP6, "/proc/9/comm": "python3\n", "/proc/sys/x": ""},
     {"/proc/9/fd/3": "socket:[4711]", "/proc/9/fd/4": "socket:[4713]", "/proc/9/fd/5": "/dev/null"},
 )

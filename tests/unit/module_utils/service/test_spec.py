@@ -54,7 +54,7 @@ def test_the_order_of_environment_variables_does_not_affect_the_generation() -> 
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "message"),
     [
         ({"unit": "[Service]\n"}, "HORAE_GENERATION=@generation@"),
         ({"executable": "/bin/x"}, "exactly one of binary, executable and image"),
@@ -79,8 +79,8 @@ def test_the_order_of_environment_variables_does_not_affect_the_generation() -> 
         ({"environment": {"HORAE_GENERATION": "x"}}, "set by the unit"),
     ],
 )
-def test_invalid_options_get_a_specific_error(change: Dict[str, Any], words: str) -> None:
-    with pytest.raises(Refused, match=words):
+def test_invalid_options_get_a_specific_error(change: Dict[str, Any], message: str) -> None:
+    with pytest.raises(Refused, match=message):
         from_options(options(**change))
 
 

@@ -25,7 +25,7 @@ def test_a_staged_generation_is_started_or_rolled_back(tmp_path, config, starts)
 def test_staging_starts_nothing_and_a_missing_generation_is_refused(tmp_path):
     host = FakeHost(tmp_path)
     assert converge(host, options(state="staged", ready=None))["running"] is None
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="has no generation missing"):
         activate(host, RESTART, "missing")
 
 
@@ -34,7 +34,7 @@ def test_an_older_generation_needs_the_operators_consent(tmp_path):
     older, newer = (converge(host, options(config, state="restarted", ready=None))["generation"] for config in ("a = 1", "a = 2"))
     for generation, version in ((older, "1.0.0"), (newer, "2.0.0")):
         (tmp_path / "opt/tiny/generations" / generation / "manifest.json").write_text('{"version": "%s"}' % version)
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="horaedb_cluster_allow_downgrade=true"):
         activate(host, RESTART, older)
     assert activate(host, {**RESTART, "downgrade": True}, older)["restarted"]
 

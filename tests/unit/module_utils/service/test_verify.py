@@ -24,7 +24,7 @@ PATH = "/opt/tiny/generations/.new-1/tinyd"
 
 
 @pytest.mark.parametrize(
-    ("ran", "noexec", "words"),
+    ("result", "noexec", "message"),
     [
         (CommandResult(1, "", PATH + ": libc.so.6: version `GLIBC_2.35' not found"), False, "built for a newer system (GLIBC_2.35)"),
         (
@@ -40,24 +40,24 @@ PATH = "/opt/tiny/generations/.new-1/tinyd"
         (CommandResult(3, "", ""), False, "exit status 3: it printed nothing"),
     ],
 )
-def test_a_binary_that_cannot_run_is_explained(ran: CommandResult, noexec: bool, words: str) -> None:
-    explained = explain(ran, PATH, lambda _path: noexec, "x86_64")
-    assert words in explained
-    assert noexec or ".new-1" not in explained, "the temporary place is of no use to an operator"
+def test_a_binary_that_cannot_run_is_explained(result: CommandResult, noexec: bool, message: str) -> None:
+    explained = explain(result, PATH, lambda _path: noexec, "x86_64")
+    assert message in explained
+    assert noexec or ".new-1" not in explained, "the temporary path must not be shown"
 
 
-def program(folder: pathlib.Path, content: str) -> str:
+def write_program(folder: pathlib.Path, content: str) -> str:
     (folder / "tinyd").write_text(content)
     (folder / "tinyd").chmod(0o755)
     return str(folder / "tinyd")
 
 
-def proved(path: str, limit: float = 10) -> CommandResult:
+def run_version(path: str, limit: float = 10) -> CommandResult:
     return TargetHost(None).run_as("no-such-user", "no-such-group", [path, "--version"], limit)
 
 
 def test_run_as_returns_the_exit_status_and_both_streams(tmp_path: pathlib.Path) -> None:
-    assert proved(program(tmp_path, '#!/bin/sh\necho "$1"; echo problem >&2; exit 4\n')) == CommandResult(4, "--version\n", "problem\n")
+    assert run_version(write_program(tmp_path, '#!/bin/sh\necho "$1"; echo problem >&2; exit 4\n')) == CommandResult(4, "--version\n", "problem\n")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can change the user")
@@ -69,22 +69,22 @@ def test_a_program_runs_as_the_service_user_with_python_3_8(monkeypatch: pytest.
 
     monkeypatch.setattr(subprocess, "Popen", Popen)
     nobody, nogroup = pwd.getpwnam("nobody"), grp.getgrgid(pwd.getpwnam("nobody").pw_gid)
-    ran = TargetHost(None).run_as(nobody.pw_name, nogroup.gr_name, ["sh", "-c", "id -u; id -g; id -G"], 10)
-    assert ran.out.split() == [str(nobody.pw_uid), str(nogroup.gr_gid), str(nogroup.gr_gid)]
+    result = TargetHost(None).run_as(nobody.pw_name, nogroup.gr_name, ["sh", "-c", "id -u; id -g; id -G"], 10)
+    assert result.out.split() == [str(nobody.pw_uid), str(nogroup.gr_gid), str(nogroup.gr_gid)]
 
 
 def test_a_file_without_an_executable_format_never_runs_in_a_shell(tmp_path: pathlib.Path) -> None:
-    assert proved(program(tmp_path, "touch %s/harm\n" % tmp_path)) == CommandResult(CANNOT_RUN, "", "%s/tinyd: Exec format error" % tmp_path)
+    assert run_version(write_program(tmp_path, "touch %s/harm\n" % tmp_path)) == CommandResult(CANNOT_RUN, "", "%s/tinyd: Exec format error" % tmp_path)
     assert not (tmp_path / "harm").exists()
 
 
 def test_a_missing_loader_is_reported_as_a_missing_file(tmp_path: pathlib.Path) -> None:
-    assert proved(program(tmp_path, "#!/no/such/loader\n")).err.endswith("tinyd: No such file or directory")
+    assert run_version(write_program(tmp_path, "#!/no/such/loader\n")).err.endswith("tinyd: No such file or directory")
 
 
 def test_a_program_that_hangs_is_killed_with_its_children(tmp_path: pathlib.Path) -> None:
     began = time.monotonic()
-    assert proved(program(tmp_path, "#!/bin/sh\nsleep 60\n"), limit=0.2) == CommandResult(TIMED_OUT, "", "")
+    assert run_version(write_program(tmp_path, "#!/bin/sh\nsleep 60\n"), limit=0.2) == CommandResult(TIMED_OUT, "", "")
     assert time.monotonic() - began < 10
 
 
@@ -112,7 +112,7 @@ def test_versions_are_compared_by_their_numbers(new: str, old: str, older: bool)
 
 
 @pytest.mark.parametrize(
-    ("said", "shown"),
+    ("version_output", "expected"),
     [
         ("HoraeMeta Server\nGit commit:\nGit branch:\nBuild date:", "HoraeMeta Server, no version in the build (sha256 0123456789ab)"),
         ("HoraeMeta Server \nGit commit: 5a1e9b2\nGit branch: \nBuild date:", "HoraeMeta Server\nGit commit: 5a1e9b2"),
@@ -123,33 +123,33 @@ def test_versions_are_compared_by_their_numbers(new: str, old: str, older: bool)
         ("", ""),
     ],
 )
-def test_a_build_without_a_version_is_identified_by_its_digest(said: str, shown: str) -> None:
-    assert version_text(said, "0123456789abcdef") == shown
+def test_a_build_without_a_version_is_identified_by_its_digest(version_output: str, expected: str) -> None:
+    assert version_text(version_output, "0123456789abcdef") == expected
 
 
-def complained(tmp_path: pathlib.Path, about: str, words: str, status: int = 0) -> None:
+def verify_unit_with_warning(tmp_path: pathlib.Path, line: str, message: str, status: int = 0) -> None:
     """Verify a unit with one line from the operator, while systemd-analyze reports `words` for the line `about`."""
     text = service_unit("A daemon", "tiny", "tiny", "@dir@/tinyd", extra={"MemoryMax": "8GB"})
-    number = text.splitlines().index(about) + 1
+    number = text.splitlines().index(line) + 1
     host = FakeHost(tmp_path)
-    host.answers["systemd-analyze"] = CommandResult(status, "", "/opt/tiny/generations/.new-1/verify/tiny.service:%d: %s" % (number, words))
+    host.answers["systemd-analyze"] = CommandResult(status, "", "/opt/tiny/generations/.new-1/verify/tiny.service:%d: %s" % (number, message))
     verify.unit(host, from_options(options(unit=text)), "/opt/tiny/generations/.new-1")
 
 
 @pytest.mark.parametrize(
-    "words", ["Invalid memory limit '8GB', ignoring: Invalid argument", "Unknown key 'MemoryMax' in section [Service], ignoring."]
+    "message", ["Invalid memory limit '8GB', ignoring: Invalid argument", "Unknown key 'MemoryMax' in section [Service], ignoring."]
 )
-def test_a_service_option_that_systemd_would_ignore_is_refused(tmp_path: pathlib.Path, words: str) -> None:
+def test_a_service_option_that_systemd_would_ignore_is_refused(tmp_path: pathlib.Path, message: str) -> None:
     """systemd-analyze exits with 0 in this case, so a wrong line in horaedb_service_options would silently have no effect."""
     with pytest.raises(Refused, match="would ignore MemoryMax=8GB .*, ignoring.* such as horaedb_service_options"):
-        complained(tmp_path, "MemoryMax=8GB", words)
+        verify_unit_with_warning(tmp_path, "MemoryMax=8GB", message)
 
 
 @pytest.mark.parametrize("status", [0, 1])
 def test_a_sandbox_setting_that_systemd_does_not_support_is_accepted(tmp_path: pathlib.Path, status: int) -> None:
     """Otherwise nothing could be deployed on a host whose systemd is older than one of the sandbox settings."""
-    complained(tmp_path, "ProtectProc=invisible", "Unknown key 'ProtectProc' in section [Service], ignoring.", status)
+    verify_unit_with_warning(tmp_path, "ProtectProc=invisible", "Unknown key 'ProtectProc' in section [Service], ignoring.", status)
 
 
 def test_a_service_option_that_systemd_only_warns_about_is_accepted(tmp_path: pathlib.Path) -> None:
-    complained(tmp_path, "MemoryMax=8GB", "Special user nobody configured, this is not safe!")
+    verify_unit_with_warning(tmp_path, "MemoryMax=8GB", "Special user nobody configured, this is not safe!")

@@ -7,7 +7,7 @@ import pathlib
 from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
 
 
-class Reborn(FakeHost):
+class RestartingHost(FakeHost):
     """A host on which systemd has already restarted the daemon when its crashes are counted. The daemon logs many lines at every start."""
 
     def _show(self) -> str:
@@ -28,7 +28,7 @@ class Reborn(FakeHost):
 
 def test_a_crash_is_reported_although_the_next_process_already_runs(tmp_path: pathlib.Path) -> None:
     """The startup messages of the new process must not hide the panic."""
-    host = Reborn(tmp_path)
+    host = RestartingHost(tmp_path)
     converge(host, options(ready=None))
     result = converge(host, options("crash\n", state="restarted", ready=None))
     assert "died 3 times" in result["msg"] and "exit status 101" in result["msg"]
@@ -38,11 +38,11 @@ def test_a_crash_is_reported_although_the_next_process_already_runs(tmp_path: pa
 def test_a_starting_daemon_is_polled_often_at_first(tmp_path: pathlib.Path) -> None:
     """Otherwise each start would take an extra third of a second, on every host and for every daemon."""
 
-    class Waiting(FakeHost):
+    class SleepRecordingHost(FakeHost):
         def sleep(self, seconds: float) -> None:
             slept.append(seconds)
             super().sleep(seconds)
 
     slept: list[float] = []
-    converge(Waiting(tmp_path), options(ready=None))
+    converge(SleepRecordingHost(tmp_path), options(ready=None))
     assert slept[0] < 0.1 and sorted(slept) == slept and slept[-1] > 0.2, slept

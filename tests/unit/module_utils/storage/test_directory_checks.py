@@ -13,18 +13,18 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.storage.directory_
 NAME = "horaedb_wal.data_dir"
 
 
-def mounts(tmp_path: pathlib.Path, *lines: str) -> str:
+def write_mounts(tmp_path: pathlib.Path, *lines: str) -> str:
     path = tmp_path / "mounts"
     path.write_text("".join("dev %s rw 0 0\n" % line for line in lines), encoding="utf-8")
     return str(path)
 
 
-def rules(folder: object, table: str = MOUNTS) -> list[str]:
+def finding_rules(folder: object, table: str = MOUNTS) -> list[str]:
     return [finding.rule for finding in attempt(str(folder), NAME, table)]
 
 
 def test_a_missing_directory_passes_and_is_not_created(tmp_path: pathlib.Path) -> None:
-    assert rules(tmp_path / "not" / "yet", mounts(tmp_path, "/ ext4")) == []
+    assert finding_rules(tmp_path / "not" / "yet", write_mounts(tmp_path, "/ ext4")) == []
     assert list(tmp_path.iterdir()) == [tmp_path / "mounts"]
 
 
@@ -45,20 +45,20 @@ def test_a_full_or_read_only_file_system_is_reported(
         return State()
 
     monkeypatch.setattr(directory_checks.os, "statvfs", statvfs)
-    assert rules(tmp_path, mounts(tmp_path, "/ ext4")) == [rule]
+    assert finding_rules(tmp_path, write_mounts(tmp_path, "/ ext4")) == [rule]
 
 
 @pytest.mark.parametrize(("kind", "rule"), [("tmpfs", "disk.memory"), ("nfs4", "disk.shared"), ("xfs", None)])
 def test_tmpfs_and_nfs_are_reported_but_xfs_is_not(tmp_path: pathlib.Path, kind: str, rule: str | None) -> None:
-    assert rules(tmp_path, mounts(tmp_path, "/ ext4", "%s %s" % (tmp_path.parent, kind))) == ([rule] if rule else [])
+    assert finding_rules(tmp_path, write_mounts(tmp_path, "/ ext4", "%s %s" % (tmp_path.parent, kind))) == ([rule] if rule else [])
 
 
 def test_the_last_mount_over_a_path_wins(tmp_path: pathlib.Path) -> None:
-    table = mounts(tmp_path, "/ ext4", "/data nfs", "/data xfs", "/data\\040two tmpfs", "/database ext3")
+    table = write_mounts(tmp_path, "/ ext4", "/data nfs", "/data xfs", "/data\\040two tmpfs", "/database ext3")
     assert mount_of("/data/horaedb", table) == ("xfs", "/data")
     assert mount_of("/data two/x", table) == ("tmpfs", "/data two")
     assert mount_of("/", table) == ("ext4", "/")
 
 
 def test_a_mount_point_may_have_spaces_and_letters_outside_ascii(tmp_path):
-    assert mount_of("/srv/données 1/wal", mounts(tmp_path, "/ ext4", "/srv/données\\0401 tmpfs")) == ("tmpfs", "/srv/données 1")
+    assert mount_of("/srv/données 1/wal", write_mounts(tmp_path, "/ ext4", "/srv/données\\0401 tmpfs")) == ("tmpfs", "/srv/données 1")

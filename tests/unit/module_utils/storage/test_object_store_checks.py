@@ -23,32 +23,32 @@ SECRET = "canary-of-the-object-store"
 TABLE = {"type": "S3", "region": "r", "bucket": "horaedb", "prefix": "production", "key_id": "id", "key_secret": SECRET}
 
 
-def attempt(table: dict[str, Any], write: bool, timeout: float, **environment: str) -> StoreResult:
+def check_store(table: dict[str, Any], write: bool, timeout: float, **environment: str) -> StoreResult:
     return object_store_checks.attempt(table, environment, write, timeout)
 
 
-def found(tried: StoreResult) -> list[str]:
-    return [finding.rule for finding in tried.findings]
+def finding_rules(result: StoreResult) -> list[str]:
+    return [finding.rule for finding in result.findings]
 
 
-def judged(tried: StoreResult, rule: str, *words: str) -> None:
+def assert_only_finding(result: StoreResult, rule: str, *fragments: str) -> None:
     """Assert that `rule` is the only finding, and that its message has all `words`, names the variable and contains no secret."""
-    assert found(tried) == [rule], tried.findings
-    sentence = tried.findings[0].sentence()
-    assert not [word for word in words if word not in sentence], sentence
+    assert finding_rules(result) == [rule], result.findings
+    sentence = result.findings[0].sentence()
+    assert not [fragment for fragment in fragments if fragment not in sentence], sentence
     assert SECRET not in sentence
-    assert "horaedb_object_store" in tried.findings[0].change or rule in ("store.bucket", "store.clock"), sentence
+    assert "horaedb_object_store" in result.findings[0].change or rule in ("store.bucket", "store.clock"), sentence
 
 
-def of(web: Web, **over: Any) -> dict[str, Any]:
-    return {**TABLE, "endpoint": "http://127.0.0.1:%d" % web.port, **over}
+def table_for(web: Web, **overrides: Any) -> dict[str, Any]:
+    return {**TABLE, "endpoint": "http://127.0.0.1:%d" % web.port, **overrides}
 
 
 def test_a_working_store_passes_and_no_object_is_left_behind(s3: Objects, keys: Keys) -> None:
     s3.bucket("clean")
     table = s3.table(keys, "clean")
-    tried = attempt(table, True, TIMEOUT)
-    assert (found(tried), tried.holds, tried.owner) == ([], False, None)
+    result = check_store(table, True, TIMEOUT)
+    assert (finding_rules(result), result.holds, result.owner) == ([], False, None)
     assert object_store_checks.place_of(table) == "S3 %s clean/production" % s3.url
     assert s3.names("clean") == []
 
@@ -56,18 +56,18 @@ def test_a_working_store_passes_and_no_object_is_left_behind(s3: Objects, keys: 
 def test_in_check_mode_nothing_is_written(s3: Objects) -> None:
     """Read permissions are enough in check mode, but a real run reports the missing write permission."""
     reader = s3.user("reader", "s3:ListBucket", "s3:GetObject")
-    assert found(attempt(s3.table(reader, "horaedb"), False, TIMEOUT)) == []
-    judged(attempt(s3.table(reader, "horaedb"), True, TIMEOUT), "store.denied", "may not write", "AccessDenied", "key_id")
+    assert finding_rules(check_store(s3.table(reader, "horaedb"), False, TIMEOUT)) == []
+    assert_only_finding(check_store(s3.table(reader, "horaedb"), True, TIMEOUT), "store.denied", "may not write", "AccessDenied", "key_id")
 
 
-@pytest.mark.parametrize(("missing", "words"), [("s3:ListBucket", "may not list"), ("s3:GetObject", "may not read"), ("s3:DeleteObject", "may not delete")])
-def test_each_missing_permission_is_reported(s3: Objects, missing: str, words: str) -> None:
+@pytest.mark.parametrize(("missing", "message"), [("s3:ListBucket", "may not list"), ("s3:GetObject", "may not read"), ("s3:DeleteObject", "may not delete")])
+def test_each_missing_permission_is_reported(s3: Objects, missing: str, message: str) -> None:
     user = s3.user(missing.split(":")[1], *[action for action in EVERYTHING if action != missing])
-    judged(attempt(s3.table(user, "horaedb"), True, TIMEOUT), "store.denied", words, "horaedb/production", s3.url)
+    assert_only_finding(check_store(s3.table(user, "horaedb"), True, TIMEOUT), "store.denied", message, "horaedb/production", s3.url)
 
 
 @pytest.mark.parametrize(
-    ("over", "rule", "words"),
+    ("overrides", "rule", "fragments"),
     [
         ({"key_secret": SECRET}, "store.secret", ["horaedb_object_store.key_secret"]),
         ({"key_id": "AKIANOBODY"}, "store.key", ["horaedb_object_store.key_id"]),
@@ -76,12 +76,12 @@ def test_each_missing_permission_is_reported(s3: Objects, missing: str, words: s
         ({"bucket": None}, "store.missing", ["horaedb_object_store.bucket is empty"]),
     ],
 )
-def test_each_wrong_setting_gets_a_specific_finding(s3: Objects, keys: Keys, over: dict[str, Any], rule: str, words: Sequence[str]) -> None:
-    judged(attempt({**s3.table(keys, "horaedb"), **over}, True, TIMEOUT), rule, *words)
+def test_each_wrong_setting_gets_a_specific_finding(s3: Objects, keys: Keys, overrides: dict[str, Any], rule: str, fragments: Sequence[str]) -> None:
+    assert_only_finding(check_store({**s3.table(keys, "horaedb"), **overrides}, True, TIMEOUT), rule, *fragments)
 
 
 @pytest.mark.parametrize(
-    ("over", "rule"),
+    ("overrides", "rule"),
     [
         ({"key_id": "id\n"}, "store.key"),
         ({"key_secret": SECRET + "\n"}, "store.secret"),
@@ -89,11 +89,11 @@ def test_each_wrong_setting_gets_a_specific_finding(s3: Objects, keys: Keys, ove
         ({"bucket": "horaedb "}, "store.bucket"),
     ],
 )
-def test_leading_or_trailing_white_space_is_refused(over: dict[str, str], rule: str) -> None:
+def test_leading_or_trailing_white_space_is_refused(overrides: dict[str, str], rule: str) -> None:
     """`echo` adds a line break to a secret. If the check stripped it, the check would pass although no data node can read its objects."""
-    (key,) = over
+    (key,) = overrides
     with Web(lambda *_request: (200, LISTING, {})) as web:
-        judged(attempt(of(web, **over), False, TIMEOUT), rule, "horaedb_object_store.%s begins or ends with white space" % key)
+        assert_only_finding(check_store(table_for(web, **overrides), False, TIMEOUT), rule, "horaedb_object_store.%s begins or ends with white space" % key)
         assert web.asked == []
 
 
@@ -104,13 +104,13 @@ def test_the_owner_mark_is_read_and_does_not_count_as_data(s3: Objects, keys: Ke
     assert object_store_checks.claim(table, {}, mark, TIMEOUT) is None
     assert s3.names("used") == ["production/.horaedb-cluster-owner"]
     assert json.loads(s3.text("used", "production/.horaedb-cluster-owner")) == mark
-    tried = attempt(table, True, TIMEOUT)
-    assert (tried.owner, tried.holds) == (mark, False)
+    result = check_store(table, True, TIMEOUT)
+    assert (result.owner, result.holds) == (mark, False)
     s3.admin.put_object(Bucket="used", Key="production/2/4/7.sst", Body=b"rows")
-    assert attempt(table, True, TIMEOUT).holds is True
-    assert attempt(dict(table, prefix="other"), True, TIMEOUT).holds is False
+    assert check_store(table, True, TIMEOUT).holds is True
+    assert check_store(dict(table, prefix="other"), True, TIMEOUT).holds is False
     # The prefix "prod" doesn't match the objects under "production".
-    assert attempt(dict(table, prefix="prod"), True, TIMEOUT).holds is False
+    assert check_store(dict(table, prefix="prod"), True, TIMEOUT).holds is False
 
 
 def test_a_failure_to_write_the_owner_mark_is_a_finding(s3: Objects) -> None:
@@ -122,52 +122,52 @@ def test_a_failure_to_write_the_owner_mark_is_a_finding(s3: Objects) -> None:
 @pytest.mark.parametrize("text", ["{", "[]", '{"members": 1}'])
 def test_a_malformed_owner_mark_counts_as_an_unknown_owner(s3: Objects, keys: Keys, text: str) -> None:
     s3.admin.put_object(Bucket="horaedb", Key="odd/.horaedb-cluster-owner", Body=text.encode())
-    assert attempt(s3.table(keys, "horaedb", prefix="odd"), True, TIMEOUT).owner == {"cluster": "?", "members": {}}
+    assert check_store(s3.table(keys, "horaedb", prefix="odd"), True, TIMEOUT).owner == {"cluster": "?", "members": {}}
 
 
 def test_a_store_that_is_down_is_reported() -> None:
     with refused() as port:
-        tried = attempt(dict(TABLE, endpoint="http://127.0.0.1:%d" % port), True, TIMEOUT)
-    judged(tried, "store.connect", "http://127.0.0.1:%d" % port, "connection refused", "horaedb_object_store.endpoint")
+        result = check_store(dict(TABLE, endpoint="http://127.0.0.1:%d" % port), True, TIMEOUT)
+    assert_only_finding(result, "store.connect", "http://127.0.0.1:%d" % port, "connection refused", "horaedb_object_store.endpoint")
 
 
 @pytest.mark.parametrize("scheme", ["http://", "https://", ""])
 def test_a_store_that_never_answers_times_out(scheme: str) -> None:
     with black_hole() as port:
         began = time.monotonic()
-        tried = attempt(dict(TABLE, endpoint="%s127.0.0.1:%d" % (scheme, port)), True, 0.5)
+        result = check_store(dict(TABLE, endpoint="%s127.0.0.1:%d" % (scheme, port)), True, 0.5)
         assert time.monotonic() - began < 5
-    judged(tried, "store.answer" if scheme == "http://" else "store.tls", "within 0.5 s")
+    assert_only_finding(result, "store.answer" if scheme == "http://" else "store.tls", "within 0.5 s")
 
 
 def test_an_unresolvable_endpoint_is_reported() -> None:
-    tried = attempt(dict(TABLE, endpoint="http://no-such-name.invalid:9000"), True, TIMEOUT)
-    judged(tried, "store.name", "no-such-name.invalid", "getent hosts no-such-name.invalid", "horaedb_object_store.endpoint")
+    result = check_store(dict(TABLE, endpoint="http://no-such-name.invalid:9000"), True, TIMEOUT)
+    assert_only_finding(result, "store.name", "no-such-name.invalid", "getent hosts no-such-name.invalid", "horaedb_object_store.endpoint")
 
 
 def test_a_resolver_that_never_answers_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(connection.socket, "getaddrinfo", lambda *_args, **_more: time.sleep(30))
+    monkeypatch.setattr(connection.socket, "getaddrinfo", lambda *_args, **_options: time.sleep(30))
     began = time.monotonic()
-    judged(attempt(dict(TABLE, endpoint="http://s3.example.com"), True, 0.3), "store.name", "no resolver answered within 0.3 s")
+    assert_only_finding(check_store(dict(TABLE, endpoint="http://s3.example.com"), True, 0.3), "store.name", "no resolver answered within 0.3 s")
     assert time.monotonic() - began < 5
 
 
 def test_a_truncated_response_is_reported() -> None:
     with Web(lambda *_request: (200, LISTING, {"Content-Length": "1000"})) as web:
-        judged(attempt(of(web), True, TIMEOUT), "store.answer", "cut off")
+        assert_only_finding(check_store(table_for(web), True, TIMEOUT), "store.answer", "cut off")
 
 
 def test_a_trickling_response_times_out() -> None:
     """Each byte arrives within the timeout, but the response never ends."""
     with drip() as port:
         began = time.monotonic()
-        judged(attempt(dict(TABLE, endpoint="http://127.0.0.1:%d" % port), True, 0.5), "store.answer", "within 0.5 s")
+        assert_only_finding(check_store(dict(TABLE, endpoint="http://127.0.0.1:%d" % port), True, 0.5), "store.answer", "within 0.5 s")
         assert time.monotonic() - began < 5
 
 
 class TestTls:
     @pytest.fixture(autouse=True)
-    def public(self, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> pathlib.Path:
+    def public_pem(self, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> pathlib.Path:
         """Return a store certificate that counts as issued by a public CA. Every certificate in its directory is a trusted root."""
         folder = tmp_path / "public"
         folder.mkdir()
@@ -175,50 +175,51 @@ class TestTls:
         monkeypatch.setattr(trust, "SOURCES", (str(folder / "*.pem"),))
         return pem
 
-    def test_a_public_certificate_is_accepted(self, public: pathlib.Path) -> None:
+    def test_a_public_certificate_is_accepted(self, public_pem: pathlib.Path) -> None:
         """An endpoint without a scheme uses TLS."""
-        with secure(public, error(404, "NoSuchBucket")) as web:
-            judged(attempt(of(web, endpoint="127.0.0.1:%d" % web.port), True, TIMEOUT), "store.bucket")
+        with secure(public_pem, error(404, "NoSuchBucket")) as web:
+            assert_only_finding(check_store(table_for(web, endpoint="127.0.0.1:%d" % web.port), True, TIMEOUT), "store.bucket")
 
     def test_a_private_ca_is_refused_even_if_the_host_trusts_it(self, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
         pem = certificate(tmp_path)
         monkeypatch.setenv("SSL_CERT_FILE", str(pem))
         with secure(pem, error(404, "NoSuchBucket")) as web:
-            tried = attempt(of(web, endpoint="https://127.0.0.1:%d" % web.port), True, TIMEOUT)
-        judged(tried, "store.tls", "public CA", "horaedb_object_store.endpoint")
+            result = check_store(table_for(web, endpoint="https://127.0.0.1:%d" % web.port), True, TIMEOUT)
+        assert_only_finding(result, "store.tls", "public CA", "horaedb_object_store.endpoint")
 
-    def test_a_certificate_for_another_name_is_refused(self, public: pathlib.Path) -> None:
-        with secure(certificate(public.parent, "other.example.com"), error(404, "NoSuchBucket")) as web:
-            judged(attempt(of(web, endpoint="https://localhost:%d" % web.port), True, TIMEOUT), "store.tls", "localhost", "renew")
+    def test_a_certificate_for_another_name_is_refused(self, public_pem: pathlib.Path) -> None:
+        with secure(certificate(public_pem.parent, "other.example.com"), error(404, "NoSuchBucket")) as web:
+            assert_only_finding(check_store(table_for(web, endpoint="https://localhost:%d" % web.port), True, TIMEOUT), "store.tls", "localhost", "renew")
 
-    def test_missing_root_certificates_are_reported(self, public: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def test_missing_root_certificates_are_reported(self, public_pem: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(trust, "SOURCES", ("/nonexistent/*",))
-        with secure(public, error(404, "NoSuchBucket")) as web:
-            tried = attempt(of(web, endpoint="https://127.0.0.1:%d" % web.port), True, TIMEOUT)
-        assert (found(tried), "ca-certificates" in tried.findings[0].change) == (["store.tls"], True)
+        with secure(public_pem, error(404, "NoSuchBucket")) as web:
+            result = check_store(table_for(web, endpoint="https://127.0.0.1:%d" % web.port), True, TIMEOUT)
+        assert (finding_rules(result), "ca-certificates" in result.findings[0].change) == (["store.tls"], True)
 
-    def test_a_cipher_that_horaedb_lacks_is_refused(self, public: pathlib.Path) -> None:
-        with secure(public, error(404, "NoSuchBucket"), ciphers="ECDHE-RSA-AES128-SHA256") as web:
-            judged(attempt(of(web, endpoint="https://127.0.0.1:%d" % web.port), True, TIMEOUT), "store.tls")
+    def test_a_cipher_that_horaedb_lacks_is_refused(self, public_pem: pathlib.Path) -> None:
+        with secure(public_pem, error(404, "NoSuchBucket"), ciphers="ECDHE-RSA-AES128-SHA256") as web:
+            assert_only_finding(check_store(table_for(web, endpoint="https://127.0.0.1:%d" % web.port), True, TIMEOUT), "store.tls")
 
     @pytest.mark.parametrize(("attribute", "count"), [("trusted: true", 1), ("trusted: false", 0), ("x-distrusted: true", 0)])
-    def test_only_trusted_roots_of_the_rhel_bundle_count(self, public: pathlib.Path, monkeypatch: pytest.MonkeyPatch, attribute: str, count: int) -> None:
+    def test_only_trusted_roots_of_the_rhel_bundle_count(self, public_pem: pathlib.Path, monkeypatch: pytest.MonkeyPatch, attribute: str, count: int) -> None:
         """The bundle also contains certificates that Mozilla distrusts, and extensions with public keys."""
-        bundle = public.parent / "bundle"
+        bundle = public_pem.parent / "bundle"
         key = "class: x-certificate-extension\n-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n"
-        entries = [key, 'label: "Főtanúsítvány"\n%s\n%s' % (attribute, public.read_text())]
+        entries = [key, 'label: "Főtanúsítvány"\n%s\n%s' % (attribute, public_pem.read_text())]
         bundle.write_text("".join("[p11-kit-object-v1]\n" + entry for entry in entries), encoding="utf-8")
         monkeypatch.setattr(trust, "SOURCES", (str(bundle),))
         assert trust.mozilla_roots().count("BEGIN") == count
 
     def test_https_to_a_plain_http_store_is_reported(self) -> None:
         with Web(error(404, "NoSuchBucket")) as web:
-            judged(attempt(of(web, endpoint="127.0.0.1:%d" % web.port), True, TIMEOUT), "store.tls", "doesn't speak TLS", "Write http:// in horaedb_object_store.endpoint if it has no TLS")
+            result = check_store(table_for(web, endpoint="127.0.0.1:%d" % web.port), True, TIMEOUT)
+        assert_only_finding(result, "store.tls", "doesn't speak TLS", "Write http:// in horaedb_object_store.endpoint if it has no TLS")
 
     def test_plain_http_to_a_tls_store_is_reported(self, tmp_path: pathlib.Path) -> None:
         with secure(certificate(tmp_path), error(404, "NoSuchBucket")) as web:
-            tried = attempt(of(web), True, TIMEOUT)
-        judged(tried, "store.answer", "Write https://")
+            result = check_store(table_for(web), True, TIMEOUT)
+        assert_only_finding(result, "store.answer", "Write https://")
 
 
 class TestProxy:
@@ -228,31 +229,31 @@ class TestProxy:
         pem = certificate(tmp_path, "s3.invalid")
         monkeypatch.setattr(trust, "SOURCES", (str(pem),))
         with secure(pem, error(404, "NoSuchBucket")) as web, ForwardProxy(web.port) as proxy:
-            tried = attempt(of(web, endpoint="https://s3.invalid"), True, TIMEOUT, HTTPS_PROXY="http://me:pass%%40word@%s" % proxy.address)
-        judged(tried, "store.bucket")
+            result = check_store(table_for(web, endpoint="https://s3.invalid"), True, TIMEOUT, HTTPS_PROXY="http://me:pass%%40word@%s" % proxy.address)
+        assert_only_finding(result, "store.bucket")
         assert proxy.requests == [("CONNECT s3.invalid:443 HTTP/1.1", "Basic bWU6cGFzc0B3b3Jk")]
 
     def test_http_requests_go_through_the_proxy(self, s3: Objects, keys: Keys) -> None:
         with ForwardProxy(int(s3.url.rpartition(":")[2])) as proxy:
-            assert found(attempt(s3.table(keys, "horaedb", endpoint="http://store"), True, TIMEOUT, http_proxy=proxy.address)) == []
+            assert finding_rules(check_store(s3.table(keys, "horaedb", endpoint="http://store"), True, TIMEOUT, http_proxy=proxy.address)) == []
         assert proxy.requests[0][0].startswith("GET http://store/horaedb?")
 
     @pytest.mark.parametrize("endpoint", ["https://s3.invalid", "http://s3.invalid"])
     def test_a_proxy_that_is_down_is_reported_without_its_password(self, endpoint: str) -> None:
         with refused() as port:
-            tried = attempt(dict(TABLE, endpoint=endpoint), True, TIMEOUT, ALL_PROXY="http://me:%s@127.0.0.1:%d" % (SECRET, port))
-        assert (found(tried), "horaedb_environment.ALL_PROXY" in tried.findings[0].change) == (["store.proxy"], True)
-        assert SECRET not in tried.findings[0].sentence()
+            result = check_store(dict(TABLE, endpoint=endpoint), True, TIMEOUT, ALL_PROXY="http://me:%s@127.0.0.1:%d" % (SECRET, port))
+        assert (finding_rules(result), "horaedb_environment.ALL_PROXY" in result.findings[0].change) == (["store.proxy"], True)
+        assert SECRET not in result.findings[0].sentence()
 
     @pytest.mark.parametrize("status", [403, 407, 502])
     def test_a_proxy_refusal_is_reported_with_its_status(self, status: int) -> None:
         with ForwardProxy(1, status) as proxy:
-            tried = attempt(dict(TABLE, endpoint="https://s3.invalid"), True, TIMEOUT, HTTPS_PROXY=proxy.address)
-        assert (found(tried), str(status) in tried.findings[0].what) == (["store.proxy"], True)
+            result = check_store(dict(TABLE, endpoint="https://s3.invalid"), True, TIMEOUT, HTTPS_PROXY=proxy.address)
+        assert (finding_rules(result), str(status) in result.findings[0].what) == (["store.proxy"], True)
 
     def test_a_proxy_with_tls_is_a_warning(self) -> None:
-        tried = attempt(dict(TABLE, endpoint="https://s3.invalid"), True, TIMEOUT, HTTPS_PROXY="https://proxy.invalid")
-        assert [(finding.rule, finding.severity) for finding in tried.findings] == [("store.proxy", "warning")]
+        result = check_store(dict(TABLE, endpoint="https://s3.invalid"), True, TIMEOUT, HTTPS_PROXY="https://proxy.invalid")
+        assert [(finding.rule, finding.severity) for finding in result.findings] == [("store.proxy", "warning")]
 
 
 REFUSALS = [
@@ -268,16 +269,16 @@ REFUSALS = [
 ]
 
 
-@pytest.mark.parametrize(("reply", "rule", "words"), REFUSALS, ids=[str(number) for number in range(len(REFUSALS))])
-def test_each_error_response_gets_the_matching_finding(reply: Callable[..., Any], rule: str, words: Sequence[str]) -> None:
+@pytest.mark.parametrize(("reply", "rule", "fragments"), REFUSALS, ids=[rule for _reply, rule, _fragments in REFUSALS])
+def test_each_error_response_gets_the_matching_finding(reply: Callable[..., Any], rule: str, fragments: Sequence[str]) -> None:
     with Web(reply) as web:
-        judged(attempt(of(web), True, TIMEOUT), rule, *words)
+        assert_only_finding(check_store(table_for(web), True, TIMEOUT), rule, *fragments)
 
 
 def test_a_malformed_http_response_is_reported() -> None:
     with Web(lambda *_request: (200, b"", {"Transfer-Encoding": "chunked"})) as web:
-        tried = attempt(of(web), True, 0.5)
-    assert found(tried) == ["store.answer"], tried.findings
+        result = check_store(table_for(web), True, 0.5)
+    assert finding_rules(result) == ["store.answer"], result.findings
 
 
 def test_the_test_object_is_read_back_and_compared() -> None:
@@ -289,35 +290,41 @@ def test_the_test_object_is_read_back_and_compared() -> None:
         return 200, LISTING if "prefix=" in path else b"of yesterday", {}
 
     with Web(cache) as web:
-        judged(attempt(of(web), True, TIMEOUT), "store.changed", "production/.horaedb-cluster-check-", "cache")
+        assert_only_finding(check_store(table_for(web), True, TIMEOUT), "store.changed", "production/.horaedb-cluster-check-", "cache")
         assert [line.split(" ")[0] for line in web.asked] == ["GET", "GET", "PUT", "GET", "DELETE"]
 
 
 @pytest.mark.parametrize(
-    ("minutes", "severity", "words"),
-    [(0.5, None, []), (2, "warning", ["2 min behind"]), (-3, "warning", ["3 min ahead of"]), (16, "error", ["16 min behind"]), (-20, "error", ["20 min ahead of"])],
+    ("minutes", "severity", "fragments"),
+    [
+        (0.5, None, []),
+        (2, "warning", ["2 min behind"]),
+        (-3, "warning", ["3 min ahead of"]),
+        (16, "error", ["16 min behind"]),
+        (-20, "error", ["20 min ahead of"]),
+    ],
 )
-def test_clock_skew_is_reported_with_its_size_and_direction(minutes: float, severity: str | None, words: Sequence[str]) -> None:
+def test_clock_skew_is_reported_with_its_size_and_direction(minutes: float, severity: str | None, fragments: Sequence[str]) -> None:
     """The warning appears before the skew is large enough for the store to refuse requests."""
     with Web(lambda *_request: (200, LISTING, {"Date": formatdate(time.time() + 60 * minutes, usegmt=True)})) as web:
-        tried = attempt(of(web), False, TIMEOUT)
-    clock_findings = [finding for finding in tried.findings if finding.rule == "store.clock"]
-    assert [finding.severity for finding in clock_findings] == ([severity] if severity else []), tried.findings
-    assert all(word in clock_findings[0].what for word in words)
+        result = check_store(table_for(web), False, TIMEOUT)
+    clock_findings = [finding for finding in result.findings if finding.rule == "store.clock"]
+    assert [finding.severity for finding in clock_findings] == ([severity] if severity else []), result.findings
+    assert all(fragment in clock_findings[0].what for fragment in fragments)
 
 
 def test_an_invalid_date_header_is_ignored() -> None:
     with Web(lambda *_request: (200, LISTING, {"Date": "yesterday"})) as web:
-        assert "store.clock" not in found(attempt(of(web), False, TIMEOUT))
+        assert "store.clock" not in finding_rules(check_store(table_for(web), False, TIMEOUT))
 
 
 def test_without_configured_keys_only_the_connection_is_tested() -> None:
     with Web(error(403, "AccessDenied")) as web:
-        tried = attempt(of(web, key_id="", key_secret=""), True, TIMEOUT)
-        judged(tried, "store.unsigned", "environment")
-        assert tried.findings[0].severity == "warning"
+        result = check_store(table_for(web, key_id="", key_secret=""), True, TIMEOUT)
+        assert_only_finding(result, "store.unsigned", "environment")
+        assert result.findings[0].severity == "warning"
     with refused() as port:
-        assert found(attempt(dict(TABLE, key_id=None, endpoint="http://127.0.0.1:%d" % port), True, TIMEOUT)) == ["store.connect"]
+        assert finding_rules(check_store(dict(TABLE, key_id=None, endpoint="http://127.0.0.1:%d" % port), True, TIMEOUT)) == ["store.connect"]
 
 
 class TestEndpoint:
@@ -354,7 +361,7 @@ class TestEndpoint:
         assert Store.of(dict(TABLE, endpoint=endpoint, region=region), {}, TIMEOUT).endpoint.url == url
 
     @pytest.mark.parametrize(
-        ("text", "words"),
+        ("text", "message"),
         [
             ("https://s3.example.com/horaedb", "has a path"),
             ("s3.example.com/?x", "has a path"),
@@ -366,19 +373,19 @@ class TestEndpoint:
             ("http://[2001:db8::1", "no valid address"),
         ],
     )
-    def test_an_endpoint_that_horaedb_would_misread_is_refused(self, text: str, words: str) -> None:
-        with pytest.raises(BadEndpoint) as bad:
+    def test_an_endpoint_that_horaedb_would_misread_is_refused(self, text: str, message: str) -> None:
+        with pytest.raises(BadEndpoint) as refusal:
             endpoint_of(text, "horaedb")
-        assert words in str(bad.value)
-        judged(attempt(dict(TABLE, endpoint=text), True, TIMEOUT), "store.url", words, "horaedb_object_store.endpoint", "http://host:port")
-
+        assert message in str(refusal.value)
+        assert_only_finding(check_store(dict(TABLE, endpoint=text), True, TIMEOUT), "store.url", message, "horaedb_object_store.endpoint", "http://host:port")
 
     @pytest.mark.parametrize("text", ["https://KEY:%s@s3.example.com", "KEY:%s@s3.example.com", "http://KEY:a/b@%s/@s3.example.com"])
     def test_a_login_is_refused_and_not_shown(self, text: str) -> None:
         """An access key in the endpoint must not appear in the output of a run."""
         table = dict(TABLE, endpoint=text % SECRET)
-        judged(attempt(table, True, TIMEOUT), "store.url", "s3.example.com'", "has a login", "horaedb_object_store.endpoint")
-        assert "s3.example.com" in object_store_checks.place_of(table) and not [word for word in ("KEY", SECRET) if word in object_store_checks.place_of(table)]
+        assert_only_finding(check_store(table, True, TIMEOUT), "store.url", "s3.example.com'", "has a login", "horaedb_object_store.endpoint")
+        place = object_store_checks.place_of(table)
+        assert "s3.example.com" in place and "KEY" not in place and SECRET not in place
 
 
 class TestOss:
@@ -388,22 +395,22 @@ class TestOss:
     def oss(self) -> Oss:
         return Oss("horaedb", "oss-id", SECRET)
 
-    def attempt(self, oss: Oss, **over: str) -> StoreResult:
+    def check_store(self, oss: Oss, **overrides: str) -> StoreResult:
         with Web(oss) as web, ForwardProxy(web.port) as proxy:
-            return attempt({**TABLE, "type": "Aliyun", "endpoint": "oss.invalid", "key_id": "oss-id", **over}, True, TIMEOUT, HTTP_PROXY=proxy.address)
+            return check_store({**TABLE, "type": "Aliyun", "endpoint": "oss.invalid", "key_id": "oss-id", **overrides}, True, TIMEOUT, HTTP_PROXY=proxy.address)
 
     def test_a_working_store_gets_only_the_aliyun_warning(self, oss: Oss) -> None:
-        tried = self.attempt(oss)
+        result = self.check_store(oss)
         # Every OSS store gets this warning.
-        assert [(finding.rule, finding.severity) for finding in tried.findings] == [("store.aliyun", "warning")]
-        assert (oss.objects, tried.holds) == ({}, False)
+        assert [(finding.rule, finding.severity) for finding in result.findings] == [("store.aliyun", "warning")]
+        assert (oss.objects, result.holds) == ({}, False)
         # HoraeDB 2.1.0 also repeats the bucket in the host name.
         assert oss.hosts == {"horaedb.horaedb.oss.invalid"}
 
-    @pytest.mark.parametrize(("over", "rule"), [({"key_secret": "other"}, "store.secret"), ({"key_id": "other"}, "store.key")])
-    def test_wrong_credentials_are_reported(self, oss: Oss, over: dict[str, str], rule: str) -> None:
-        assert found(self.attempt(oss, **over)) == ["store.aliyun", rule]
+    @pytest.mark.parametrize(("overrides", "rule"), [({"key_secret": "other"}, "store.secret"), ({"key_id": "other"}, "store.key")])
+    def test_wrong_credentials_are_reported(self, oss: Oss, overrides: dict[str, str], rule: str) -> None:
+        assert finding_rules(self.check_store(oss, **overrides)) == ["store.aliyun", rule]
 
     def test_an_ip_address_as_endpoint_is_refused(self) -> None:
         """HoraeDB would panic."""
-        assert found(attempt(dict(TABLE, type="Aliyun", endpoint="http://192.0.2.7"), True, TIMEOUT)) == ["store.url"]
+        assert finding_rules(check_store(dict(TABLE, type="Aliyun", endpoint="http://192.0.2.7"), True, TIMEOUT)) == ["store.url"]

@@ -23,42 +23,42 @@ from tests.unit.helpers.storage_servers import Web, black_hole, error, refused
 TIMEOUT = 10.0
 
 
-def table(*brokers: object, **kafka_: Any) -> dict[str, Any]:
-    return {"type": "Kafka", "kafka": {"client": {"boost_brokers": list(brokers)}, **kafka_}}
+def kafka_wal(*brokers: object, **kafka_options: Any) -> dict[str, Any]:
+    return {"type": "Kafka", "kafka": {"client": {"boost_brokers": list(brokers)}, **kafka_options}}
 
 
-def told(tried: WalResult) -> list[tuple[str, str]]:
-    return [(finding.rule, finding.severity) for finding in tried.findings]
+def rules_and_severities(result: WalResult) -> list[tuple[str, str]]:
+    return [(finding.rule, finding.severity) for finding in result.findings]
 
 
-def judged(tried: WalResult, rule: str, *words: str, severity: str = "error") -> None:
-    assert told(tried) == [(rule, severity)], tried.findings
-    sentence = tried.findings[0].sentence()
-    assert not [word for word in words if word not in sentence], sentence
+def assert_only_finding(result: WalResult, rule: str, *fragments: str, severity: str = "error") -> None:
+    assert rules_and_severities(result) == [(rule, severity)], result.findings
+    sentence = result.findings[0].sentence()
+    assert not [fragment for fragment in fragments if fragment not in sentence], sentence
 
 
 def test_a_working_broker_passes_and_only_horaedb_topics_are_listed(broker: Broker) -> None:
     broker.topics = ["wal_data_0", "manifest_meta_12", "wal_data_x", "my_wal_data_0", "orders"]
-    tried = attempt(table(broker.name), TIMEOUT)
-    assert (told(tried), tried.topics) == ([], ["manifest_meta_12", "wal_data_0"])
-    assert tried.place == "Kafka %s" % broker.name
+    result = attempt(kafka_wal(broker.name), TIMEOUT)
+    assert (rules_and_severities(result), result.topics) == ([], ["manifest_meta_12", "wal_data_0"])
+    assert result.place == "Kafka %s" % broker.name
 
 
 @pytest.mark.skipif(not can_run(), reason="lab/kafka.py found no JVM")
 def test_the_checks_work_against_a_real_broker(tmp_path: pathlib.Path) -> None:
     """Guard against a fake broker whose protocol differs from Kafka's."""
     with kafka(tmp_path) as name:
-        tried = attempt(table(name), 10)
+        result = attempt(kafka_wal(name), 10)
         # tests/support/brokers.py creates the broker with this cluster ID.
-        assert (told(tried), tried.topics, tried.kafka) == ([], [], "AAAAAAAAAAAAAAAAAAAAAA")
+        assert (rules_and_severities(result), result.topics, result.kafka) == ([], [], "AAAAAAAAAAAAAAAAAAAAAA")
         make_topics(name, ["wal_data_0", "orders"])
-        tried = attempt(table(name, topic_management={"create_replication_factor": 2}), 10)
-        judged(tried, "wal.replication", "is 2, and there are 1 brokers")
-        assert tried.topics == ["wal_data_0"]
+        result = attempt(kafka_wal(name, topic_management={"create_replication_factor": 2}), 10)
+        assert_only_finding(result, "wal.replication", "is 2, and there are 1 brokers")
+        assert result.topics == ["wal_data_0"]
 
 
 @pytest.mark.parametrize(
-    ("brokers", "words"),
+    ("brokers", "fragments"),
     [
         ([], ["names no broker"]),
         (["kafka.example.com"], ["'kafka.example.com', which is no host:port"]),
@@ -67,46 +67,46 @@ def test_the_checks_work_against_a_real_broker(tmp_path: pathlib.Path) -> None:
         (["PLAINTEXT://kafka.example.com:9092"], ["no host:port"]),
     ],
 )
-def test_an_empty_or_malformed_broker_list_is_refused(brokers: Sequence[object], words: Sequence[str]) -> None:
-    judged(attempt(table(*brokers), TIMEOUT), "wal.brokers", "horaedb_wal.kafka.client.boost_brokers", *words)
+def test_an_empty_or_malformed_broker_list_is_refused(brokers: Sequence[object], fragments: Sequence[str]) -> None:
+    assert_only_finding(attempt(kafka_wal(*brokers), TIMEOUT), "wal.brokers", "horaedb_wal.kafka.client.boost_brokers", *fragments)
 
 
 @pytest.mark.parametrize("broker", ["user:canary@kafka1:9092", "SASL://user:can/ary@canary@kafka1:9092"])
 def test_a_login_is_refused_and_not_shown(broker: str) -> None:
     """A broker's password must not appear in the output of a run."""
-    tried = attempt(table(broker), TIMEOUT)
-    judged(tried, "wal.brokers", "kafka1:9092', which has a login")
-    assert "ary" not in tried.findings[0].sentence() + place_of(table(broker)) and "kafka1:9092" in place_of(table(broker))
+    result = attempt(kafka_wal(broker), TIMEOUT)
+    assert_only_finding(result, "wal.brokers", "kafka1:9092', which has a login")
+    assert "ary" not in result.findings[0].sentence() + place_of(kafka_wal(broker)) and "kafka1:9092" in place_of(kafka_wal(broker))
 
 
 @pytest.mark.parametrize("wal", [{"type": "Kafka"}, {"type": "Kafka", "kafka": []}, {"type": "Kafka", "kafka": {"client": {"boost_brokers": "a:1"}}}])
 def test_kafka_settings_without_a_broker_list_are_refused(wal: dict[str, Any]) -> None:
-    judged(attempt(wal, TIMEOUT), "wal.brokers", "names no broker")
+    assert_only_finding(attempt(wal, TIMEOUT), "wal.brokers", "names no broker")
 
 
 def test_a_dead_broker_is_only_a_warning_if_another_answers(broker: Broker) -> None:
     """HoraeDB tries each broker in its list, so one working broker is enough."""
     with refused() as port:
-        words = ("127.0.0.1:%d" % port, "connection refused", "nc -vz 127.0.0.1 %d" % port, "horaedb_wal.kafka.client.boost_brokers")
-        judged(attempt(table("127.0.0.1:%d" % port), TIMEOUT), "wal.connect", "exits within 2 s", *words)
-        judged(attempt(table("127.0.0.1:%d" % port, broker.name), TIMEOUT), "wal.connect", *words, severity="warning")
+        fragments = ("127.0.0.1:%d" % port, "connection refused", "nc -vz 127.0.0.1 %d" % port, "horaedb_wal.kafka.client.boost_brokers")
+        assert_only_finding(attempt(kafka_wal("127.0.0.1:%d" % port), TIMEOUT), "wal.connect", "exits within 2 s", *fragments)
+        assert_only_finding(attempt(kafka_wal("127.0.0.1:%d" % port, broker.name), TIMEOUT), "wal.connect", *fragments, severity="warning")
 
 
 def test_an_unresolvable_broker_is_reported() -> None:
-    judged(attempt(table("no-such-name.invalid:9092"), TIMEOUT), "wal.name", "no-such-name.invalid:9092", "getent hosts no-such-name.invalid")
+    assert_only_finding(attempt(kafka_wal("no-such-name.invalid:9092"), TIMEOUT), "wal.name", "no-such-name.invalid:9092", "getent hosts no-such-name.invalid")
 
 
 def test_brokers_that_never_answer_time_out() -> None:
     with black_hole() as first, black_hole() as second:
         began = time.monotonic()
-        tried = attempt(table("127.0.0.1:%d" % first, "127.0.0.1:%d" % second), 0.5)
+        result = attempt(kafka_wal("127.0.0.1:%d" % first, "127.0.0.1:%d" % second), 0.5)
         assert time.monotonic() - began < 5
-    assert told(tried) == [("wal.kafka", "error")] * 2
-    assert "within 0.5 s" in tried.findings[0].what
+    assert rules_and_severities(result) == [("wal.kafka", "error")] * 2
+    assert "within 0.5 s" in result.findings[0].what
 
 
 @pytest.mark.parametrize(
-    ("raw", "why"),
+    ("raw", "message"),
     [
         (b"HTTP/1.1 400 Bad Request\r\n\r\n", "isn't in Kafka's protocol"),
         (struct.pack(">i", 3) + b"abc", "isn't in Kafka's protocol"),
@@ -119,29 +119,29 @@ def test_brokers_that_never_answer_time_out() -> None:
         (b"", "closed the connection"),
     ],
 )
-def test_an_invalid_broker_response_is_reported(broker: Broker, raw: bytes, why: str) -> None:
+def test_an_invalid_broker_response_is_reported(broker: Broker, raw: bytes, message: str) -> None:
     broker.raw = raw
-    judged(attempt(table(broker.name), TIMEOUT), "wal.kafka", broker.name, why, "PLAINTEXT")
+    assert_only_finding(attempt(kafka_wal(broker.name), TIMEOUT), "wal.kafka", broker.name, message, "PLAINTEXT")
 
 
 def test_a_broker_that_is_too_new_is_refused(broker: Broker) -> None:
     broker.versions[3] = (4, 13)
-    judged(attempt(table(broker.name), TIMEOUT), "wal.kafka", "doesn't support version 1 of the metadata request")
+    assert_only_finding(attempt(kafka_wal(broker.name), TIMEOUT), "wal.kafka", "doesn't support version 1 of the metadata request")
 
 
 def test_every_advertised_broker_address_is_tested(broker: Broker) -> None:
     """Testing the configured brokers isn't enough, because clients then connect to the advertised addresses."""
     broker.brokers = [("no-such-broker.invalid", 9092)]
-    words = ("no-such-broker.invalid:9092", "data nodes", "advertised.listeners")
-    judged(attempt(table(broker.name), TIMEOUT), "wal.advertised", *words)
+    fragments = ("no-such-broker.invalid:9092", "data nodes", "advertised.listeners")
+    assert_only_finding(attempt(kafka_wal(broker.name), TIMEOUT), "wal.advertised", *fragments)
     with refused() as port:
         broker.brokers = [broker.address, ("127.0.0.1", port)]
-        judged(attempt(table(broker.name), TIMEOUT), "wal.advertised", "127.0.0.1:%d" % port, "connection refused")
+        assert_only_finding(attempt(kafka_wal(broker.name), TIMEOUT), "wal.advertised", "127.0.0.1:%d" % port, "connection refused")
 
 
-@pytest.mark.parametrize("wanted", [1, True, "many", None])
-def test_a_satisfiable_or_non_numeric_replication_factor_is_not_reported(broker: Broker, wanted: object) -> None:
-    assert told(attempt(table(broker.name, topic_management={"create_replication_factor": wanted}), TIMEOUT)) == []
+@pytest.mark.parametrize("factor", [1, True, "many", None])
+def test_a_satisfiable_or_non_numeric_replication_factor_is_not_reported(broker: Broker, factor: object) -> None:
+    assert rules_and_severities(attempt(kafka_wal(broker.name, topic_management={"create_replication_factor": factor}), TIMEOUT)) == []
 
 
 def test_the_cluster_id_is_read_from_metadata_version_2() -> None:
@@ -164,24 +164,24 @@ class TestOceanBase:
         with Web(error(404, "")) as web:
             url = "http://127.0.0.1:%d/services?Action=ObRootServiceInfo&User_ID=canary" % web.port
             wal = {"type": "Obkv", "obkv": {"param_url": url, "password": "canary"}}
-            tried = attempt(wal, TIMEOUT)
-            assert (told(tried), tried.topics, tried.place) == ([], None, "Obkv 127.0.0.1:%d" % web.port)
+            result = attempt(wal, TIMEOUT)
+            assert (rules_and_severities(result), result.topics, result.place) == ([], None, "Obkv 127.0.0.1:%d" % web.port)
             assert "canary" not in place_of(wal)
 
     def test_a_config_server_that_is_down_is_reported(self) -> None:
         with refused() as port:
-            tried = attempt({"type": "Obkv", "obkv": {"param_url": "http://127.0.0.1:%d/x" % port}}, TIMEOUT)
-        judged(tried, "wal.connect", "connection refused", "horaedb_wal.obkv.param_url")
+            result = attempt({"type": "Obkv", "obkv": {"param_url": "http://127.0.0.1:%d/x" % port}}, TIMEOUT)
+        assert_only_finding(result, "wal.connect", "connection refused", "horaedb_wal.obkv.param_url")
 
     def test_an_unresolvable_config_server_is_reported(self) -> None:
-        judged(attempt({"type": "Obkv", "obkv": {"param_url": "http://no-such-name.invalid/x"}}, TIMEOUT), "wal.name", "no-such-name.invalid:80")
+        assert_only_finding(attempt({"type": "Obkv", "obkv": {"param_url": "http://no-such-name.invalid/x"}}, TIMEOUT), "wal.name", "no-such-name.invalid:80")
 
     @pytest.mark.parametrize("url", [None, "", "ocp.example.com", "http://h:port/", "ftp://h"])
     def test_an_invalid_param_url_is_refused(self, url: object) -> None:
-        judged(attempt({"type": "Obkv", "obkv": {"param_url": url}}, TIMEOUT), "wal.url", "horaedb_wal.obkv.param_url")
+        assert_only_finding(attempt({"type": "Obkv", "obkv": {"param_url": url}}, TIMEOUT), "wal.url", "horaedb_wal.obkv.param_url")
 
     def test_a_login_is_not_shown(self) -> None:
         """A password in the URL of OceanBase's config server must not appear in the output of a run."""
         wal = {"type": "Obkv", "obkv": {"param_url": "ftp://user:canary@ocp.example.com/x"}}
-        judged(attempt(wal, TIMEOUT), "wal.url", "'ftp://ocp.example.com/x'")
+        assert_only_finding(attempt(wal, TIMEOUT), "wal.url", "'ftp://ocp.example.com/x'")
         assert "canary" not in place_of(wal)

@@ -30,7 +30,7 @@ def pass_gate(world, timeout=1.0, stable=3, **options):
     return verify.passed(Gate(world.topology, request_timeout=5, **options), timeout, stable, 0.05)
 
 
-def prove(world, timeout=1.0):
+def run_write_read_test(world, timeout=1.0):
     return verify.proved(world.topology, timeout, 0.05)
 
 
@@ -65,21 +65,21 @@ def test_a_timeout_reports_every_problem(world):
 
 
 @pytest.mark.parametrize(
-    ("scope", "break_it", "head"),
+    ("scope", "inject_fault", "heading"),
     [
         (verify.MEMBERS, lambda w: w.members["meta3"].stop(), "the members aren't ready"),
         (verify.NODES, lambda w: w.nodes["db3"].stop(), "the data nodes aren't ready"),
     ],
 )
-def test_a_scope_checks_only_its_own_hosts(world, scope, break_it, head):
+def test_a_scope_checks_only_its_own_hosts(world, scope, inject_fault, heading):
     world.broken["/api/v1/getNodeShards"] = (500, {})
     topology = world.topology
     gate = Gate(topology, scope, request_timeout=5)
     verify.passed(gate, 1.0, 3, 0.05)
     hosts = {call.host for call in world.calls}
     assert hosts == ({"meta1", "meta2", "meta3"} if scope == verify.MEMBERS else {"db1", "db2", "db3"})
-    break_it(world)
-    with pytest.raises(Failed, match=head):
+    inject_fault(world)
+    with pytest.raises(Failed, match=heading):
         verify.passed(gate, 0.1, 3, 0.05)
 
 
@@ -92,25 +92,25 @@ def test_a_forgotten_shard_fails_before_the_timeout(world, monkeypatch):
         pass_gate(world, timeout=30)
 
 
-def _loses(world):
+def lose_shard_4(world):
     del world.nodes["db2"].shards[4]
 
 
 @pytest.mark.parametrize(
-    ("trouble", "later", "passes"),
+    ("inject_fault", "later", "passes"),
     [
-        (_loses, ("db1", "db2"), True),
-        (_loses, ("db1", "db3"), False),
+        (lose_shard_4, ("db1", "db2"), True),
+        (lose_shard_4, ("db1", "db3"), False),
         (lambda world: world.nodes["db2"].shards.update({4: "Opening"}), ("db2",), False),
-        (lambda world: (_loses(world), world.nodes["db2"].shards.update({7: "Opening"})), ("db2",), False),
+        (lambda world: (lose_shard_4(world), world.nodes["db2"].shards.update({7: "Opening"})), ("db2",), False),
         (lambda world: world.nodes["db2"].stop(), ("db2",), False),
     ],
 )
-def test_lost_shards_of_a_node_that_restarts_later_do_not_block(world, monkeypatch, trouble, later, passes):
+def test_lost_shards_of_a_node_that_restarts_later_do_not_block(world, monkeypatch, inject_fault, later, passes):
     """Data nodes that have lost shards permanently must not block each other's restart. A node that is opening shards or is down must still block it."""
     monkeypatch.setattr(verify, "OPENS", 0.5)
     topology = replace(world.topology, nodes=tuple(replace(node, lock_ttl=0) for node in world.topology.nodes))
-    trouble(world)
+    inject_fault(world)
     gate = Gate(topology, request_timeout=5, without="db1", later=later)
     if passes:
         assert 0.5 < verify.passed(gate, 5.0, 3, 0.05).elapsed < 5
@@ -139,12 +139,12 @@ def test_a_dry_run_on_fresh_hosts_passes(world):
         verify.passed(Gate(topology, request_timeout=5), 0.1, 3, 0.05)
 
 
-def verbs(world):
+def sql_verbs(world):
     return [call.verb for call in world.calls if call.path == "/sql"]
 
 
 def test_the_write_read_test_flushes_and_reads_on_every_node(world):
-    prove(world)
+    run_write_read_test(world)
     requests = [(call.host, call.verb) for call in world.calls]
     assert requests[:3] == [("db1", "INSERT"), ("db1", "CREATE"), ("db1", "INSERT")]
     assert sorted(requests[3:6]) == [(host, "/debug/flush_memtable") for host in ("db1", "db2", "db3")]
@@ -153,23 +153,23 @@ def test_the_write_read_test_flushes_and_reads_on_every_node(world):
 
 def test_a_table_that_exists_is_neither_created_nor_dropped(world):
     """Real HoraeDB refuses CREATE for an existing table, and each CREATE increments the version of a shard."""
-    prove(world)
+    run_write_read_test(world)
     world.calls.clear()
-    assert prove(world).notes == ()
-    assert verbs(world) == ["INSERT", "SELECT", "SELECT", "SELECT"]
+    assert run_write_read_test(world).notes == ()
+    assert sql_verbs(world) == ["INSERT", "SELECT", "SELECT", "SELECT"]
 
 
 def test_a_create_that_succeeded_without_a_response_is_not_repeated(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "SQL_TIMEOUT", 0.2)
 
-    def create_and_say_nothing(call):
+    def create_without_response(call):
         if call.verb == "CREATE":
             world.tables[write_read_test.TABLES[0]] = None
             time.sleep(0.3)
 
-    world.before_answer = create_and_say_nothing
-    assert prove(world, timeout=5).notes == ()
-    assert verbs(world).count("CREATE") == 1
+    world.before_answer = create_without_response
+    assert run_write_read_test(world, timeout=5).notes == ()
+    assert sql_verbs(world).count("CREATE") == 1
 
 
 def test_a_table_known_only_to_horaemeta_is_deleted_and_recreated(world, monkeypatch):
@@ -178,7 +178,7 @@ def test_a_table_known_only_to_horaemeta_is_deleted_and_recreated(world, monkeyp
     world.listed_only.add(write_read_test.TABLES[0])
     world.members["meta1"].api.stop()
     monkeypatch.setattr(verify.Gate, "look", lambda _gate, _cure: (None, []))
-    notes = prove(world, timeout=5).notes
+    notes = run_write_read_test(world, timeout=5).notes
     assert "horaedb_cluster_smoke of the write-read test was incomplete" in notes[0]
     assert "ansible-playbook horaedb.cluster.restart" in notes[0], "the shard's version differs until then"
     assert len(notes) == 1
@@ -190,7 +190,7 @@ def test_a_failure_to_delete_table_metadata_is_reported(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
     world.listed_only.add(write_read_test.TABLES[0])
     world.broken["/api/v1/table"] = (500, {"status": "error", "error": "(#500)table error", "msg": "(#404)shard not found\nserver.go:3311"})
-    notes = prove(world, timeout=5).notes
+    notes = run_write_read_test(world, timeout=5).notes
     assert [note.endswith("/api/v1/table answered HTTP 500: (#500)table error: (#404)shard not found") for note in notes] == [True]
     assert list(world.tables) == [write_read_test.TABLES[1]]
 
@@ -202,7 +202,7 @@ def test_the_second_table_is_used_if_the_first_cannot_be_created(world, monkeypa
     """A node has the table, but HoraeMeta hasn't mapped it. Every CREATE on that shard is refused until the node is restarted."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
     world.refused_creates[write_read_test.TABLES[0]] = MISMATCH
-    notes = prove(world, timeout=5).notes
+    notes = run_write_read_test(world, timeout=5).notes
     assert list(world.tables) == [write_read_test.TABLES[1]]
     assert len(notes) == 1
     assert "horaedb_cluster_smoke_2" in notes[0]
@@ -211,17 +211,17 @@ def test_the_second_table_is_used_if_the_first_cannot_be_created(world, monkeypa
     assert not [call for call in world.calls if call.path == "/api/v1/table"]
 
 
-@pytest.mark.parametrize("half_made", ["listed", "refused"])
-def test_no_table_is_replaced_while_a_shard_is_lost(world, monkeypatch, half_made):
+@pytest.mark.parametrize("failure_mode", ["listed", "refused"])
+def test_no_table_is_replaced_while_a_shard_is_lost(world, monkeypatch, failure_mode):
     """With a replacement table on another shard, the cluster would pass without the lost shard."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
-    if half_made == "listed":
+    if failure_mode == "listed":
         world.listed_only.add(write_read_test.TABLES[0])
     else:
         world.refused_creates[write_read_test.TABLES[0]] = MISMATCH
     world.view = world.view[1:]
     with pytest.raises(Failed, match="CREATE through data node db1"):
-        prove(world, timeout=1)
+        run_write_read_test(world, timeout=1)
     assert world.tables == {}
     assert not [call for call in world.calls if call.path == "/api/v1/table"]
 
@@ -229,7 +229,7 @@ def test_no_table_is_replaced_while_a_shard_is_lost(world, monkeypatch, half_mad
 def test_a_table_that_another_node_finds_is_not_deleted(world, monkeypatch):
     """A routing failure on the first node must not be mistaken for a missing table."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
-    world.tables[write_read_test.TABLES[0]] = "of an older proof"
+    world.tables[write_read_test.TABLES[0]] = "of an older run"
     exists = (400, {"code": 400, "message": "table already exists"})
 
     def find_nothing(call):
@@ -238,8 +238,8 @@ def test_a_table_that_another_node_finds_is_not_deleted(world, monkeypatch):
 
     world.before_answer = find_nothing
     with pytest.raises(Failed, match="CREATE through data node db1"):
-        prove(world, timeout=1)
-    assert world.tables == {write_read_test.TABLES[0]: "of an older proof"}
+        run_write_read_test(world, timeout=1)
+    assert world.tables == {write_read_test.TABLES[0]: "of an older run"}
     assert not [call for call in world.calls if call.path == "/api/v1/table"]
 
 
@@ -247,20 +247,20 @@ def test_a_cluster_that_refuses_every_table_fails_with_the_cause(world, monkeypa
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
     world.refused_creates.update(dict.fromkeys(write_read_test.TABLES, MISMATCH))
     with pytest.raises(Failed, match=r"(?s)even after waiting \d s:\n  CREATE .*expect_version:7\n  table horaedb_cluster_smoke .*_smoke_2 of"):
-        prove(world, timeout=1)
+        run_write_read_test(world, timeout=1)
 
 
 def test_a_table_whose_shard_is_opening_is_never_recreated(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.0)
     world.nodes["db1"].sql = [RECOVERING, TABLE_RECOVERING] * 50
     with pytest.raises(Failed, match="status:Recovering"):
-        prove(world, timeout=0.3)
-    assert set(verbs(world)) == {"INSERT"}
+        run_write_read_test(world, timeout=0.3)
+    assert set(sql_verbs(world)) == {"INSERT"}
 
 
 def test_every_write_read_test_writes_a_new_value_to_the_same_row(world):
-    prove(world)
-    prove(world)
+    run_write_read_test(world)
+    run_write_read_test(world)
     statements = [call.body[1]["query"] for call in world.calls if call.verb == "INSERT"]
     rows = [statement.rsplit(",", 1) for statement in statements[1:]]
     assert rows[0][0] == rows[1][0]
@@ -271,33 +271,33 @@ def test_a_row_overwritten_by_a_concurrent_run_is_written_again(world):
     """The row of another run must not be mistaken for a lost write."""
 
     def overwrite(call):
-        if (call.host, call.verb) == ("db2", "SELECT") and verbs(world).count("INSERT") < 4:
+        if (call.host, call.verb) == ("db2", "SELECT") and sql_verbs(world).count("INSERT") < 4:
             world.tables[write_read_test.TABLES[0]] = "of another run"
 
     world.before_answer = overwrite
-    prove(world)
-    assert verbs(world).count("INSERT") == 4
+    run_write_read_test(world)
+    assert sql_verbs(world).count("INSERT") == 4
 
 
 def test_a_row_that_stays_outdated_is_a_lost_write(world):
-    world.nodes["db3"].sql = [(200, {"rows": [{"nonce": "of an older proof"}]})] * 50
-    with pytest.raises(Failed, match=r"SELECT through data node db3 .*of an older proof"):
-        prove(world, timeout=30)
-    assert verbs(world).count("INSERT") == write_read_test.ROUNDS + 1
+    world.nodes["db3"].sql = [(200, {"rows": [{"nonce": "of an older run"}]})] * 50
+    with pytest.raises(Failed, match=r"SELECT through data node db3 .*of an older run"):
+        run_write_read_test(world, timeout=30)
+    assert sql_verbs(world).count("INSERT") == write_read_test.ROUNDS + 1
 
 
-@pytest.mark.parametrize("hiccups", [[NO_ROUTE], [RECOVERING, NO_ROUTE], [(503, b"")]])
-def test_a_transient_routing_error_is_retried(world, hiccups):
+@pytest.mark.parametrize("errors", [[NO_ROUTE], [RECOVERING, NO_ROUTE], [(503, b"")]])
+def test_a_transient_routing_error_is_retried(world, errors):
     world.tables[write_read_test.TABLES[0]] = None
-    world.nodes["db1"].sql = list(hiccups)
-    assert prove(world).notes == ()
+    world.nodes["db1"].sql = list(errors)
+    assert run_write_read_test(world).notes == ()
     assert world.tables[write_read_test.TABLES[0]]
 
 
 def test_a_retried_select_does_not_repeat_the_insert(world):
     world.tables[write_read_test.TABLES[0]] = None
     world.nodes["db3"].sql = [NO_ROUTE, NO_ROUTE]
-    prove(world)
+    run_write_read_test(world)
     assert [call.verb for call in world.calls].count("INSERT") == 1
 
 
@@ -307,18 +307,18 @@ def test_a_persistent_routing_error_is_reported(world):
         Failed,
         match=r"even after waiting \d s:\n  SELECT through data node db2 \(.*\) failed: .*/sql answered HTTP 400: .*Table is not found",
     ):
-        prove(world, timeout=0.2)
+        run_write_read_test(world, timeout=0.2)
 
 
 def test_a_failed_flush_fails_the_write_read_test(world):
     """If the bucket is missing, all writes are acknowledged and the flush returns HTTP 200."""
     world.nodes["db2"].flush = {"success": [], "failed": ["horaedb_cluster_smoke"]}
     with pytest.raises(Failed, match=r"data node db2 .* couldn't flush horaedb_cluster_smoke"):
-        prove(world, timeout=30)
+        run_write_read_test(world, timeout=30)
 
 
 @pytest.mark.parametrize(
-    ("node", "answers", "why"),
+    ("node", "answers", "message"),
     [
         ("db3", [(200, {"rows": []})], "SELECT through data node db3 .* answered {'rows': \\[\\]}"),
         ("db1", [(200, {"affected_rows": 0})], "INSERT .*db1 .*one row"),
@@ -326,20 +326,20 @@ def test_a_failed_flush_fails_the_write_read_test(world):
         ("db1", [(200, b"<html>")], "isn't JSON"),
     ],
 )
-def test_a_wrong_sql_response_is_not_retried(world, node, answers, why):
+def test_a_wrong_sql_response_is_not_retried(world, node, answers, message):
     world.nodes[node].sql = answers
-    with pytest.raises(Failed, match=why):
-        prove(world, timeout=30)
+    with pytest.raises(Failed, match=message):
+        run_write_read_test(world, timeout=30)
 
 
 def test_a_node_that_does_not_answer_the_insert_is_named(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "SQL_TIMEOUT", 0.2)
     world.nodes["db1"].http.hang = True
     with pytest.raises(Failed, match=r"INSERT through data node db1 .* got no answer: .*nothing within 0.2 s"):
-        prove(world, timeout=0.3)
+        run_write_read_test(world, timeout=0.3)
 
 
-def record(world):
+def write_record(world):
     observation = pass_gate(world).seen
     new_record = verify.assignment_of(world.topology, observation)
     verify.write_record(world.topology, observation, new_record, 1.0)
@@ -347,7 +347,7 @@ def record(world):
 
 
 def test_the_record_contains_the_observed_shard_map(world):
-    _observation, new_record = record(world)
+    _observation, new_record = write_record(world)
     assert Assignment.from_json(world.kv[KEY][0]) == new_record
     assert new_record.shards == dict(world.view)
     assert observe(world.topology).cluster.record == new_record
@@ -355,16 +355,16 @@ def test_the_record_contains_the_observed_shard_map(world):
 
 def test_a_record_that_is_out_of_date_is_replaced(make_world):
     world = make_world(topology_type="dynamic")
-    record(world)
+    write_record(world)
     world.nodes["db2"].shards[0] = world.nodes["db1"].shards.pop(0)
     world.view[0] = (0, world.nodes["db2"].name)
-    _observation, new_record = record(world)
+    _observation, new_record = write_record(world)
     assert new_record.shards[0] == world.nodes["db2"].name
     assert Assignment.from_json(world.kv[KEY][0]) == new_record
 
 
 def test_a_record_that_another_process_changed_is_not_overwritten(world):
-    observation, new_record = record(world)
+    observation, new_record = write_record(world)
     other_entry = world.kv[KEY] = (new_record.to_json().replace("static", "dynamic"), world.kv[KEY][1] + 1)
     with pytest.raises(Failed, match="another process has changed"):
         verify.write_record(world.topology, observation, new_record, 1.0)
@@ -372,13 +372,13 @@ def test_a_record_that_another_process_changed_is_not_overwritten(world):
 
 
 def test_an_assignment_survives_json():
-    record_ = Assignment("c", "static", {0: "a:1", 11: "b:2"}, ("a:1", "b:2"))
-    assert Assignment.from_json(record_.to_json()) == record_
-    assert Assignment.from_json(record_.to_json(indent=1)) == record_
+    original = Assignment("c", "static", {0: "a:1", 11: "b:2"}, ("a:1", "b:2"))
+    assert Assignment.from_json(original.to_json()) == original
+    assert Assignment.from_json(original.to_json(indent=1)) == original
 
 
 def test_a_record_write_whose_response_was_lost_counts_as_successful(world):
     """A member can die between writing and responding. The run must not mistake its own record for the record of another process."""
-    observation, new_record = record(world)
+    observation, new_record = write_record(world)
     world.kv[KEY] = (new_record.to_json(), world.kv[KEY][1] + 1)
     verify.write_record(world.topology, observation, new_record, 1.0)

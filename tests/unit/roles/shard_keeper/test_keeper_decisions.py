@@ -8,10 +8,10 @@ import pytest
 
 from tests.unit.helpers.keeper_world import NODES, other, own, service, settings, spread
 
-T = 1000.0
+START = 1000.0
 
 
-def new_keeper(now: float = T, others: tuple[str, ...] = ("m2", "m3"), settle: float = 2.0, **changes: Any) -> Any:
+def new_keeper(now: float = START, others: tuple[str, ...] = ("m2", "m3"), settle: float = 2.0, **changes: Any) -> Any:
     """Return a keeper that has seen all nodes alive, and whose member has been the leader for a while."""
     keeper = service.Keeper(settings(members=len(others) + 1, **changes), now - 60, settle)
     keeper.own(own(now - 60, etcd_leader=2, term=1))
@@ -34,7 +34,7 @@ def poll(keeper: Any, now: float, others: tuple[str, ...] = ("m2", "m3"), silent
     return keeper.step(now)
 
 
-def silent_for(keeper: Any, seconds: float, start: float = T, **changes: Any) -> Any:
+def poll_with_db1_silent(keeper: Any, seconds: float, start: float = START, **changes: Any) -> Any:
     """Poll for `seconds` while db1 is silent, and return the last decision."""
     decision = None
     steps = round(seconds / 0.5)
@@ -45,53 +45,53 @@ def silent_for(keeper: Any, seconds: float, start: float = T, **changes: Any) ->
 
 def test_a_node_silent_beyond_the_threshold_causes_a_move() -> None:
     keeper = new_keeper()
-    assert silent_for(keeper, 2.0).do == service.WATCH
-    decision = poll(keeper, T + 2.5, silent=("db1",))
+    assert poll_with_db1_silent(keeper, 2.0).do == service.WATCH
+    decision = poll(keeper, START + 2.5, silent=("db1",))
     assert (decision.do, decision.target) == (service.MOVE, "m2")
     assert decision.about == "silent db1" and "connection refused" in decision.why
 
 
 def test_an_answer_resets_the_silence() -> None:
     keeper = new_keeper()
-    silent_for(keeper, 2.0)
-    poll(keeper, T + 2.5)
-    assert silent_for(keeper, 2.0, T + 2.5).do == service.WATCH
+    poll_with_db1_silent(keeper, 2.0)
+    poll(keeper, START + 2.5)
+    assert poll_with_db1_silent(keeper, 2.0, START + 2.5).do == service.WATCH
 
 
 def test_a_silent_node_without_shards_causes_no_move() -> None:
     keeper = new_keeper()
     view = {shard: names for shard, names in spread().items() if "db1" not in names}
-    assert silent_for(keeper, 10, view=view).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 10, view=view).do == service.WATCH
 
 
 def test_an_unknown_node_in_the_shard_map_is_reported() -> None:
-    decision = poll(new_keeper(), T + 1, view={**spread(), 7: ("192.0.2.99:8831",)})
+    decision = poll(new_keeper(), START + 1, view={**spread(), 7: ("192.0.2.99:8831",)})
     assert decision.do == service.WATCH and "192.0.2.99:8831" in decision.why
 
 
 def test_a_poll_without_a_result_does_not_count_as_silence() -> None:
     """Otherwise a hanging resolver on the keeper's host makes all nodes look silent."""
     keeper = new_keeper()
-    keeper.own(own(T + 60))
-    assert keeper.step(T + 60).do == service.WATCH and keeper.silence("db1", T + 60) == 0
+    keeper.own(own(START + 60))
+    assert keeper.step(START + 60).do == service.WATCH and keeper.silence("db1", START + 60) == 0
 
 
 def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
     """Otherwise each new leader's keeper would pass the leadership on again."""
-    keeper = service.Keeper(settings(), T - 60)
+    keeper = service.Keeper(settings(), START - 60)
     for number in range(10):
-        poll(keeper, T + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
-    decision = silent_for(keeper, 60, T + 5, term=2)
+        poll(keeper, START + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
+    decision = poll_with_db1_silent(keeper, 60, START + 5, term=2)
     assert decision.do == service.WATCH and decision.about == "safe db1"
 
 
 def test_a_safe_node_is_protected_again_after_it_answers() -> None:
-    keeper = service.Keeper(settings(), T - 60)
+    keeper = service.Keeper(settings(), START - 60)
     for number in range(10):
-        poll(keeper, T + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
-    silent_for(keeper, 20, T + 5, term=2)
-    poll(keeper, T + 26, term=2)
-    assert silent_for(keeper, 2.5, T + 26, term=2).do == service.MOVE
+        poll(keeper, START + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
+    poll_with_db1_silent(keeper, 20, START + 5, term=2)
+    poll(keeper, START + 26, term=2)
+    assert poll_with_db1_silent(keeper, 2.5, START + 26, term=2).do == service.MOVE
 
 
 def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
@@ -99,55 +99,55 @@ def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
     keeper = new_keeper()
     for number in range(1, 8):
         keeper.own(None, "nothing within 2 s")
-        keeper.failed("db1", T + number * 0.5, "connection refused")
-        assert keeper.step(T + number * 0.5).do == service.IDLE
-    assert poll(keeper, T + 4, silent=("db1",)).do == service.MOVE
+        keeper.failed("db1", START + number * 0.5, "connection refused")
+        assert keeper.step(START + number * 0.5).do == service.IDLE
+    assert poll(keeper, START + 4, silent=("db1",)).do == service.MOVE
 
 
 def test_a_new_term_of_a_single_member_is_a_new_leadership() -> None:
     """A restarted single member has forgotten all nodes, so the leader's name can't identify a leadership."""
     keeper = new_keeper(others=())
-    silent_for(keeper, 1.0, others=())
-    assert silent_for(keeper, 10, T + 1, others=(), term=3).do == service.WATCH
+    poll_with_db1_silent(keeper, 1.0, others=())
+    assert poll_with_db1_silent(keeper, 10, START + 1, others=(), term=3).do == service.WATCH
 
 
 def test_an_immediately_reelected_leader_can_still_expire_nodes() -> None:
     """HoraeMeta may have stayed leader during etcd's election, and would then drop the node."""
     keeper = new_keeper()
-    silent_for(keeper, 1.0)
-    poll(keeper, T + 1.5, silent=("db1",), etcd_leader=0)
-    assert silent_for(keeper, 5.5, T + 1.5, term=3).do == service.MOVE
+    poll_with_db1_silent(keeper, 1.0)
+    poll(keeper, START + 1.5, silent=("db1",), etcd_leader=0)
+    assert poll_with_db1_silent(keeper, 5.5, START + 1.5, term=3).do == service.MOVE
 
 
 def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes() -> None:
     """Otherwise two members would pass the leadership back and forth."""
     keeper = new_keeper()
-    silent_for(keeper, 1.0)
-    poll(keeper, T + 1.5, silent=("db1",), etcd_leader=2, term=3)
-    assert silent_for(keeper, 30, T + 1.5, term=4).do == service.WATCH
+    poll_with_db1_silent(keeper, 1.0)
+    poll(keeper, START + 1.5, silent=("db1",), etcd_leader=2, term=3)
+    assert poll_with_db1_silent(keeper, 30, START + 1.5, term=4).do == service.WATCH
 
 
 IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
     ("quorum lost", {"healthy": False}, "quorum"),
     ("no leader", {"etcd_leader": 0}, "quorum"),
-    ("disagree", {"leader_url": "http://192.0.2.12:2379"}, "disagree"),
-    ("not yet", {"leader_url": ""}, "disagree"),
+    ("another leader reported", {"leader_url": "http://192.0.2.12:2379"}, "disagree"),
+    ("no leader reported", {"leader_url": ""}, "disagree"),
     ("no cluster", {"topology_type": None}, "cluster"),
-    ("repair", {"topology_type": "dynamic"}, "type"),
+    ("dynamic during a repair", {"topology_type": "dynamic"}, "type"),
 ]
 
 
-@pytest.mark.parametrize(("changes", "about"), [case[1:] for case in IDLE_CASES], ids=[case[0] for case in IDLE_CASES])
-def test_the_keeper_is_idle_and_reports_the_reason(changes: dict[str, Any], about: str) -> None:
+@pytest.mark.parametrize(("changes", "topic"), [case[1:] for case in IDLE_CASES], ids=[case[0] for case in IDLE_CASES])
+def test_the_keeper_is_idle_and_reports_the_reason(changes: dict[str, Any], topic: str) -> None:
     """A move during a repair could start the dynamic scheduler, and a move must not be requested from a follower."""
     keeper = new_keeper()
-    decision = silent_for(keeper, 5, **changes)
-    assert decision.do == service.IDLE and decision.about == about
+    decision = poll_with_db1_silent(keeper, 5, **changes)
+    assert decision.do == service.IDLE and decision.about == topic
 
 
 def test_the_keeper_of_a_follower_stands_by() -> None:
     """Two keepers must not act at the same time."""
-    decision = silent_for(new_keeper(), 5, etcd_leader=2, leader_url="http://192.0.2.12:2379")
+    decision = poll_with_db1_silent(new_keeper(), 5, etcd_leader=2, leader_url="http://192.0.2.12:2379")
     assert decision.do == service.STANDBY
 
 
@@ -155,12 +155,12 @@ def test_the_keeper_is_idle_if_its_members_state_is_stale() -> None:
     """Otherwise a hanging member would be taken for a working leader."""
     keeper = new_keeper()
     for number in range(1, 10):
-        keeper.failed("db1", T + number, "connection refused")
-        decision = keeper.step(T + number)
+        keeper.failed("db1", START + number, "connection refused")
+        decision = keeper.step(START + number)
     assert decision.do == service.IDLE and decision.about == "own"
 
 
-UNFIT: list[tuple[str, Callable[[str, float], Any]]] = [
+UNSUITABLE_MEMBERS: list[tuple[str, Callable[[str, float], Any]]] = [
     ("silent", lambda _name, _at: None),
     ("stale", lambda name, at: other(name, at - 2.5)),
     ("hung", lambda name, at: other(name, at, hung=True)),
@@ -170,15 +170,15 @@ UNFIT: list[tuple[str, Callable[[str, float], Any]]] = [
 ]
 
 
-@pytest.mark.parametrize("state", [case[1] for case in UNFIT], ids=[case[0] for case in UNFIT])
-def test_an_unsuitable_member_is_not_chosen_as_successor(state: Callable[[str, float], Any]) -> None:
+@pytest.mark.parametrize("member_state", [case[1] for case in UNSUITABLE_MEMBERS], ids=[case[0] for case in UNSUITABLE_MEMBERS])
+def test_an_unsuitable_member_is_not_chosen_as_successor(member_state: Callable[[str, float], Any]) -> None:
     keeper = new_keeper()
-    silent_for(keeper, 2.0)
-    at = T + 2.5
+    poll_with_db1_silent(keeper, 2.0)
+    at = START + 2.5
     keeper.failed("db1", at, "connection refused")
     keeper.own(own(at))
-    keeper.other("m2", state("m2", at))
-    keeper.other("m3", state("m3", at))
+    keeper.other("m2", member_state("m2", at))
+    keeper.other("m3", member_state("m3", at))
     decision = keeper.step(at)
     assert decision.do == service.IDLE and decision.about == "no target silent db1"
     keeper.other("m3", other("m3", at))
@@ -188,8 +188,8 @@ def test_an_unsuitable_member_is_not_chosen_as_successor(state: Callable[[str, f
 
 def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
     """A member whose host got a new address can't lead."""
-    keeper, at = new_keeper(), T + 2.5
-    silent_for(keeper, 2.0)
+    keeper, at = new_keeper(), START + 2.5
+    poll_with_db1_silent(keeper, 2.0)
     keeper.failed("db1", at, "connection refused")
     keeper.own(own(at))
     keeper.other("m2", other("m2", at, reports_leader=False))
@@ -202,13 +202,13 @@ def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
 def test_a_failed_move_is_retried_with_another_member_and_backoff() -> None:
     """A dead candidate must not be chosen every time, and the retries must not fill the disk with log lines."""
     keeper = new_keeper()
-    silent_for(keeper, 2.0)
+    poll_with_db1_silent(keeper, 2.0)
     attempts = []
     for number in range(60):
-        at = T + 2.5 + number * 0.5
+        at = START + 2.5 + number * 0.5
         decision = poll(keeper, at, silent=("db1",))
         if decision.do == service.MOVE:
-            attempts.append((at - T - 2.5, decision.target))
+            attempts.append((at - START - 2.5, decision.target))
             keeper.done(at, "timed out")
     assert [target for _at, target in attempts][:4] == ["m2", "m3", "m2", "m3"]
     times = [at for at, _target in attempts]
@@ -219,125 +219,125 @@ def test_a_failed_move_is_retried_with_another_member_and_backoff() -> None:
 def test_a_move_without_effect_is_repeated() -> None:
     """A successful response doesn't prove that the leadership moved."""
     keeper = new_keeper()
-    silent_for(keeper, 2.5)
-    keeper.done(T + 2.5, "")
-    assert poll(keeper, T + 3, silent=("db1",)).do == service.WATCH
-    assert silent_for(keeper, 1.5, T + 3).do == service.MOVE
+    poll_with_db1_silent(keeper, 2.5)
+    keeper.done(START + 2.5, "")
+    assert poll(keeper, START + 3, silent=("db1",)).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 1.5, START + 3).do == service.MOVE
 
 
 def test_a_leadership_lasts_at_least_5_seconds() -> None:
     """Otherwise two keepers could pass the leadership back and forth."""
-    keeper = service.Keeper(settings(), T - 60)
-    poll(keeper, T, etcd_leader=2, term=1)
-    poll(keeper, T + 0.5, term=2)
-    assert silent_for(keeper, 4.5, T + 0.5, term=2).do == service.WATCH
-    assert poll(keeper, T + 5.5, silent=("db1",), term=2).do == service.MOVE
+    keeper = service.Keeper(settings(), START - 60)
+    poll(keeper, START, etcd_leader=2, term=1)
+    poll(keeper, START + 0.5, term=2)
+    assert poll_with_db1_silent(keeper, 4.5, START + 0.5, term=2).do == service.WATCH
+    assert poll(keeper, START + 5.5, silent=("db1",), term=2).do == service.MOVE
 
 
 def test_the_silence_threshold_is_higher_only_while_the_lock_is_held() -> None:
     """A planned restart must not cause a move, and the lock of a dead controller must not cost shards."""
     keeper = new_keeper()
-    assert silent_for(keeper, 5.5, locked=True).do == service.WATCH
-    assert poll(keeper, T + 6, silent=("db1",), locked=True).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 5.5, locked=True).do == service.WATCH
+    assert poll(keeper, START + 6, silent=("db1",), locked=True).do == service.MOVE
     keeper = new_keeper()
-    assert silent_for(keeper, 4, locked=True).do == service.WATCH
-    assert poll(keeper, T + 4.5, silent=("db1",), locked=False).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 4, locked=True).do == service.WATCH
+    assert poll(keeper, START + 4.5, silent=("db1",), locked=False).do == service.MOVE
 
 
 def test_time_in_suspension_does_not_count_as_silence() -> None:
     """Otherwise a suspended host would move the leadership as soon as it resumes."""
     keeper = new_keeper()
-    later = T + 3600
+    later = START + 3600
     keeper.failed("db1", later, "nothing within 1 s")
     keeper.own(own(later))
     keeper.other("m2", other("m2", later))
     assert keeper.step(later).do == service.WATCH
     assert poll(keeper, later + 0.5).do == service.WATCH
-    assert silent_for(keeper, 2.5, later + 0.5).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5, later + 0.5).do == service.MOVE
 
 
 def test_a_slow_action_is_not_mistaken_for_suspension() -> None:
     """Otherwise each attempt that times out would reset the silence of the nodes."""
     keeper = new_keeper()
-    silent_for(keeper, 2.5)
-    keeper.done(T + 5.5, "timed out")
-    assert poll(keeper, T + 6, silent=("db1",)).do == service.MOVE
-    assert keeper.silence("db1", T + 6) == 6
+    poll_with_db1_silent(keeper, 2.5)
+    keeper.done(START + 5.5, "timed out")
+    assert poll(keeper, START + 6, silent=("db1",)).do == service.MOVE
+    assert keeper.silence("db1", START + 6) == 6
 
 
 def test_a_single_member_is_restarted_but_not_again_during_the_restart() -> None:
     keeper = new_keeper(others=())
-    assert silent_for(keeper, 5.5, others=()).do == service.WATCH
-    assert poll(keeper, T + 6, others=(), silent=("db1",)).do == service.RESTART
-    keeper.done(T + 6, "")
-    assert silent_for(keeper, 4.5, T + 6, others=()).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 5.5, others=()).do == service.WATCH
+    assert poll(keeper, START + 6, others=(), silent=("db1",)).do == service.RESTART
+    keeper.done(START + 6, "")
+    assert poll_with_db1_silent(keeper, 4.5, START + 6, others=()).do == service.WATCH
     assert keeper.counts["restart_done"] == 1
 
 
 def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes() -> None:
     """A flapping node must not cause an election each time. A node that was back only briefly gets no extra time."""
     keeper = new_keeper()
-    assert silent_for(keeper, 2.5).do == service.MOVE
-    for start, patient in ((T + 10, True), (T + 30, True), (T + 700, False)):
+    assert poll_with_db1_silent(keeper, 2.5).do == service.MOVE
+    for start, gets_more_time in ((START + 10, True), (START + 30, True), (START + 700, False)):
         for number in range(15):
             assert poll(keeper, start + number * 0.5).do == service.WATCH
-        assert silent_for(keeper, 2.5, start + 7).do == (service.WATCH if patient else service.MOVE)
-    poll(keeper, T + 710)
-    assert silent_for(keeper, 2.5, T + 710).do == service.MOVE
+        assert poll_with_db1_silent(keeper, 2.5, start + 7).do == (service.WATCH if gets_more_time else service.MOVE)
+    poll(keeper, START + 710)
+    assert poll_with_db1_silent(keeper, 2.5, START + 710).do == service.MOVE
 
 
-def dynamic(now: float = T) -> Any:
+def new_dynamic_keeper(now: float = START) -> Any:
     return new_keeper(now, topology_type="dynamic")
 
 
-def without(*shards: int) -> dict[str, Any]:
+def map_without(*shards: int) -> dict[str, Any]:
     return {"topology_type": "dynamic", "view": {s: names for s, names in spread().items() if s not in shards}}
 
 
-def rounds(keeper: Any, seconds: float, start: float, **changes: Any) -> list[str]:
+def poll_actions(keeper: Any, seconds: float, start: float, **changes: Any) -> list[str]:
     return [poll(keeper, start + number * 0.5, **changes).do for number in range(1, round(seconds / 0.5) + 1)]
 
 
 def test_a_silent_node_causes_no_move_in_a_dynamic_cluster() -> None:
     """The scheduler handles the failover."""
-    keeper = dynamic()
-    poll(keeper, T + 0.5, **without())
-    assert silent_for(keeper, 30, T + 1, **without()).do == service.WATCH
+    keeper = new_dynamic_keeper()
+    poll(keeper, START + 0.5, **map_without())
+    assert poll_with_db1_silent(keeper, 30, START + 1, **map_without()).do == service.WATCH
 
 
 def test_served_shards_missing_from_the_map_cause_a_delayed_move() -> None:
     """The delay keeps a failover in progress from being mistaken for a lost shard map."""
-    keeper = dynamic()
-    poll(keeper, T + 0.5, **without())
-    actions = rounds(keeper, 12, T + 0.5, **without(0, 3))
+    keeper = new_dynamic_keeper()
+    poll(keeper, START + 0.5, **map_without())
+    actions = poll_actions(keeper, 12, START + 0.5, **map_without(0, 3))
     assert actions.index(service.MOVE) == 20 and set(actions[:20]) == {service.WATCH}
     assert keeper.decision.about == "missing %s" % [("db1", 0), ("db1", 3)]
 
 
 def test_short_gaps_in_the_shard_map_do_not_add_up() -> None:
-    keeper = dynamic()
-    poll(keeper, T + 0.5, **without())
-    assert service.MOVE not in rounds(keeper, 9, T + 0.5, **without(0))
-    poll(keeper, T + 10, **without())
-    assert service.MOVE not in rounds(keeper, 9, T + 10, **without(0))
+    keeper = new_dynamic_keeper()
+    poll(keeper, START + 0.5, **map_without())
+    assert service.MOVE not in poll_actions(keeper, 9, START + 0.5, **map_without(0))
+    poll(keeper, START + 10, **map_without())
+    assert service.MOVE not in poll_actions(keeper, 9, START + 10, **map_without(0))
 
 
 def test_a_shard_that_this_leader_never_mapped_causes_no_move() -> None:
     """Otherwise the leadership would move endlessly for a map that a move can't fix."""
-    keeper = service.Keeper(settings(topology_type="dynamic"), T - 60)
-    poll(keeper, T, etcd_leader=2, term=1, topology_type="dynamic")
-    assert service.MOVE not in rounds(keeper, 120, T, **without(0, 3))
+    keeper = service.Keeper(settings(topology_type="dynamic"), START - 60)
+    poll(keeper, START, etcd_leader=2, term=1, topology_type="dynamic")
+    assert service.MOVE not in poll_actions(keeper, 120, START, **map_without(0, 3))
 
 
 def test_missing_shards_cause_no_move_while_the_lock_is_held() -> None:
     """A move must not interfere with a playbook's restart in a dynamic cluster."""
-    keeper = dynamic()
-    poll(keeper, T + 0.5, **without())
-    assert service.MOVE not in rounds(keeper, 60, T + 0.5, locked=True, **without(0))
+    keeper = new_dynamic_keeper()
+    poll(keeper, START + 0.5, **map_without())
+    assert service.MOVE not in poll_actions(keeper, 60, START + 0.5, locked=True, **map_without(0))
 
 
 def test_a_single_member_of_a_dynamic_cluster_is_never_restarted() -> None:
     keeper = new_keeper(others=(), topology_type="dynamic")
-    poll(keeper, T + 0.5, (), **without())
-    actions = rounds(keeper, 30, T + 0.5, others=(), **without(0))
+    poll(keeper, START + 0.5, (), **map_without())
+    actions = poll_actions(keeper, 30, START + 0.5, others=(), **map_without(0))
     assert set(actions) == {service.WATCH, service.IDLE}

@@ -8,14 +8,14 @@ import pytest
 
 from tests.unit.helpers.keeper_world import NODES, Timeline
 
-KINDS = ["dead", "hole"]
+OUTAGE_KINDS = ["dead", "hole"]
 
 
 def gaps(times: list[float]) -> list[float]:
     return [round(after - before, 1) for before, after in zip(times, times[1:])]
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", OUTAGE_KINDS)
 def test_without_a_keeper_the_shards_are_forgotten(kind: str) -> None:
     """Control for the other tests here: they prove nothing if the simulation is more forgiving than a real cluster."""
     timeline = Timeline(keepers=False)
@@ -24,7 +24,7 @@ def test_without_a_keeper_the_shards_are_forgotten(kind: str) -> None:
     assert timeline.run(90).lost == {0, 3}
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", OUTAGE_KINDS)
 def test_a_silent_node_costs_one_move_and_no_shard(kind: str) -> None:
     """The move must be neither early nor late, and the next leader's keeper must not move the leadership again."""
     timeline = Timeline()
@@ -78,24 +78,24 @@ def test_a_flapping_node_is_protected_with_moves_5_seconds_apart(up: int, down: 
     assert timeline.moves and all(gap >= 5 for gap in gaps(timeline.move_times)), timeline.move_times
 
 
-@pytest.mark.parametrize(("members", "most"), [(1, 0), (3, 2)])
-@pytest.mark.parametrize("kind", KINDS)
-def test_repeated_outages_of_4_seconds_cause_at_most_two_moves(kind: str, members: int, most: int) -> None:
+@pytest.mark.parametrize(("members", "max_moves"), [(1, 0), (3, 2)])
+@pytest.mark.parametrize("kind", OUTAGE_KINDS)
+def test_repeated_outages_of_4_seconds_cause_at_most_two_moves(kind: str, members: int, max_moves: int) -> None:
     """An election or a restart of the single member for each outage would be 40 in ten minutes, all unnecessary."""
     timeline = Timeline(members=members)
     for start in range(20, 620, 15):
         timeline.at(start, lambda: timeline.set("db1", kind))
         timeline.at(start + 4, lambda: timeline.set("db1", "up"))
     timeline.run(640)
-    assert timeline.lost == set() and len(timeline.moves) <= most
+    assert timeline.lost == set() and len(timeline.moves) <= max_moves
 
 
-@pytest.mark.parametrize("apart", [0, 0.5, 1, 2, 2.5, 3, 3.5, 5, 8, 9.5])
-def test_two_nodes_that_fail_within_seconds_lose_no_shard(apart: float) -> None:
+@pytest.mark.parametrize("seconds_apart", [0, 0.5, 1, 2, 2.5, 3, 3.5, 5, 8, 9.5])
+def test_two_nodes_that_fail_within_seconds_lose_no_shard(seconds_apart: float) -> None:
     """The second node may die during the move that the first node caused."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.set("db1", "hole"))
-    timeline.at(20 + apart, lambda: timeline.set("db3", "dead"))
+    timeline.at(20 + seconds_apart, lambda: timeline.set("db3", "dead"))
     timeline.run(200)
     assert timeline.lost == set() and 1 <= len(timeline.moves) <= 2, timeline.move_times
 
@@ -108,24 +108,24 @@ def test_all_nodes_failing_at_once_cost_one_move_and_no_shard() -> None:
     assert timeline.run(200).lost == set() and len(timeline.moves) == 1
 
 
-@pytest.mark.parametrize("handed_over", range(0, 20))
-def test_a_node_that_dies_just_after_a_handover_is_protected(handed_over: int) -> None:
+@pytest.mark.parametrize("handover_tenths", range(0, 20))
+def test_a_node_that_dies_just_after_a_handover_is_protected(handover_tenths: int) -> None:
     """A new leader may receive heartbeats before its keeper knows that it leads."""
-    for died, lag in itertools.product((1, 2, 3, 5, 25), (0.1, 0.2, 0.4)):
+    for death_tenths, lag in itertools.product((1, 2, 3, 5, 25), (0.1, 0.2, 0.4)):
         timeline = Timeline(lag=lag)
-        timeline.at(20 + handed_over / 10, lambda: timeline.hand_over("m2"))  # noqa: B023
-        timeline.at(20.2 + (handed_over + died) / 10, lambda: timeline.set("db1", "dead"))  # noqa: B023
+        timeline.at(20 + handover_tenths / 10, lambda: timeline.hand_over("m2"))  # noqa: B023
+        timeline.at(20.2 + (handover_tenths + death_tenths) / 10, lambda: timeline.set("db1", "dead"))  # noqa: B023
         timeline.run(45)
-        assert timeline.lost == set() and len(timeline.moves) <= 1, (died, lag)
+        assert timeline.lost == set() and len(timeline.moves) <= 1, (death_tenths, lag)
 
 
-@pytest.mark.parametrize("kind", KINDS)
-@pytest.mark.parametrize("later", [0, 1, 2, 4, 5.5])
-def test_losing_the_leader_and_a_data_node_costs_no_shard(kind: str, later: float) -> None:
+@pytest.mark.parametrize("kind", OUTAGE_KINDS)
+@pytest.mark.parametrize("delay", [0, 1, 2, 4, 5.5])
+def test_losing_the_leader_and_a_data_node_costs_no_shard(kind: str, delay: float) -> None:
     """The next leader's keeper must take over, without passing the leadership back and forth with the remaining member."""
     timeline = Timeline()
     timeline.at(20, lambda: timeline.lose_member("m1"))
-    timeline.at(20 + later, lambda: timeline.set("db1", kind))
+    timeline.at(20 + delay, lambda: timeline.set("db1", kind))
     timeline.run(200)
     assert timeline.lost == set() and len(timeline.moves) <= 1
 
@@ -163,7 +163,7 @@ def test_a_lock_whose_holder_died_does_not_cost_a_shard() -> None:
     assert timeline.lost == set() and len(timeline.moves) == 1 and 26 <= timeline.move_times[0] <= 27.1
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", OUTAGE_KINDS)
 def test_a_single_member_is_restarted_at_most_once_per_silent_node(kind: str) -> None:
     timeline = Timeline(members=1)
     timeline.at(20, lambda: timeline.set("db1", kind))

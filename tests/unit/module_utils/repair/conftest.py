@@ -1,0 +1,43 @@
+"""Fake clusters for the tests of repairs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import pytest
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import dynamic_window, reopening
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import execute as repair_execute
+
+from tests.unit.helpers.repair_world import RepairWorld
+
+
+@pytest.fixture
+def make_world() -> Iterator[Callable[..., RepairWorld]]:
+    created: list[RepairWorld] = []
+
+    def make(**options: Any) -> RepairWorld:
+        created.append(RepairWorld(**options))
+        return created[-1]
+
+    yield make
+    for world in created:
+        world.stop()
+
+
+@pytest.fixture
+def world(make_world: Callable[..., RepairWorld]) -> RepairWorld:
+    """A static cluster with three members, three data nodes and an assignment record."""
+    repair_world = make_world()
+    repair_world.remember()
+    return repair_world
+
+
+@pytest.fixture
+def short_waits(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Shorten the waits: the fake cluster reacts at once, while a real cluster takes seconds."""
+    monkeypatch.setattr(repair_execute, "INTERVAL", 0.02)
+    monkeypatch.setattr(repair_execute, "LOADING", 1.0)
+    monkeypatch.setattr(reopening, "RETRY", 0.05)
+    monkeypatch.setattr(dynamic_window, "INTERVAL", 0.01)
+    monkeypatch.setattr(dynamic_window, "CLOSING", 2.0)
