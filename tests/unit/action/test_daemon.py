@@ -21,18 +21,18 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import outp
 
 from tests.support.oci import docker_archive
 
-DONE = {"changed": False, "steps": [], "invocation": {"module_args": {"configs": "canary"}}}
+UNCHANGED = {"changed": False, "steps": [], "invocation": {"module_args": {"configs": "canary"}}}
 
 
-class Shell:
+class FakeShell:
     tmpdir = None
 
     def join_path(self, *parts: str) -> str:
         return "/".join(parts)
 
 
-class Connection:
-    _shell = Shell()
+class FakeConnection:
+    _shell = FakeShell()
     ssh_args = None
 
     def get_option(self, name):
@@ -41,7 +41,7 @@ class Connection:
         return self.ssh_args
 
 
-class Task:
+class FakeTask:
     action = "horaedb.cluster.daemon"
     async_val = 0
     check_mode = False
@@ -50,35 +50,35 @@ class Task:
     def __init__(self, args: Dict[str, Any]) -> None:
         self.args = args
 
-    def copy(self) -> Task:
-        return Task(dict(self.args))
+    def copy(self) -> FakeTask:
+        return FakeTask(dict(self.args))
 
 
-class Action(ActionModule):
-    """The action plugin with a fake host that returns the module results in `answers`."""
+class FakeHostAction(ActionModule):
+    """The action plugin with a fake host that returns `module_results` in order."""
 
-    def __init__(self, args: Dict[str, Any], answers: List[Dict[str, Any]], packages: Any = None) -> None:
-        self._task = Task(args)
-        self._connection = Connection()
+    def __init__(self, args: Dict[str, Any], module_results: List[Dict[str, Any]], packages: Any = None) -> None:
+        self._task = FakeTask(args)
+        self._connection = FakeConnection()
         self._play_context = self._loader = self._templar = None
         self._shared_loader_obj = packages
-        self.answers = answers
+        self.module_results = module_results
         self.executed: List[Dict[str, Any]] = []
-        self.vars: List[Dict[str, Any]] = []
-        self.sent: List[str] = []
+        self.task_vars: List[Dict[str, Any]] = []
+        self.transfers: List[str] = []
         self.commands: List[str] = []
 
     def _remote_file_exists(self, path: str) -> bool:
         return path in self._shared_loader_obj.provided
 
-    def _low_level_execute_command(self, command: str, **_more: Any) -> Dict[str, Any]:  # type: ignore[override]
+    def _low_level_execute_command(self, command: str, **_options: Any) -> Dict[str, Any]:  # type: ignore[override]
         self.commands.append(command)
-        return {"stdout": "a host that tells nothing to a shell"}
+        return {"stdout": "output without markers"}
 
-    def _execute_module(self, module_args: Dict[str, Any], task_vars: Dict[str, Any], **_more: Any) -> Dict[str, Any]:  # type: ignore[override]
+    def _execute_module(self, module_args: Dict[str, Any], task_vars: Dict[str, Any], **_options: Any) -> Dict[str, Any]:  # type: ignore[override]
         self.executed.append(dict(module_args))
-        self.vars.append(task_vars)
-        return dict(self.answers[len(self.executed) - 1])
+        self.task_vars.append(task_vars)
+        return dict(self.module_results[len(self.executed) - 1])
 
     def _find_needle(self, _folder: str, name: str) -> str:
         return name
@@ -87,13 +87,13 @@ class Action(ActionModule):
         return "/tmp/ansible"
 
     def _transfer_file(self, local: str, remote: str) -> None:
-        self.sent.append("%s -> %s" % (local, remote))
+        self.transfers.append("%s -> %s" % (local, remote))
 
     def _fixup_perms2(self, _paths: Any) -> None:  # type: ignore[override]
         pass
 
 
-class Installer:
+class FakeInstaller:
     """A fake of Ansible's loader and ansible.builtin.package. The first `failures` attempts fail. `provides`: package -> its path."""
 
     changed = True
@@ -103,20 +103,20 @@ class Installer:
         self.failures = failures
         self.provides = provides
         self.provided: List[str] = []
-        self.asked: List[Dict[str, Any]] = []
+        self.requests: List[Dict[str, Any]] = []
 
-    def get(self, name: str, task: Task, **_more: Any) -> Installer:
+    def get(self, name: str, task: FakeTask, **_options: Any) -> FakeInstaller:
         assert name == "ansible.builtin.package"
-        self.asked.append(task.args)
+        self.requests.append(task.args)
         self.provided.append(self.provides.get(task.args["name"], ""))
         return self
 
-    def run(self, **_more: Any) -> Dict[str, Any]:
-        return {"failed": len(self.asked) <= self.failures, "changed": self.changed, "msg": "No package matching"}
+    def run(self, **_options: Any) -> Dict[str, Any]:
+        return {"failed": len(self.requests) <= self.failures, "changed": self.changed, "msg": "No package matching"}
 
 
 @pytest.fixture(autouse=True)
-def own_cache(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+def isolated_cache(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
 
 
@@ -128,17 +128,17 @@ def program(tmp_path: pathlib.Path) -> pathlib.Path:
 
 
 def test_a_run_without_changes_executes_the_module_once(program: pathlib.Path) -> None:
-    action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [DONE])
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [UNCHANGED])
     assert action.run(task_vars={}) == {"changed": False, "steps": []}
-    assert len(action.executed) == 1 and action.sent == []
+    assert len(action.executed) == 1 and action.transfers == []
     sha256 = hashlib.sha256(b"program").hexdigest()
     assert action.executed[0]["binary"] == {"name": "tinyd", "src": str(program), "checksum": "sha256:" + sha256, "size": 7}
 
 
 def test_a_binary_is_sent_only_when_the_host_needs_it(program: pathlib.Path) -> None:
-    action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, dict(DONE, changed=True)])
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, dict(UNCHANGED, changed=True)])
     assert action.run(task_vars={})["changed"] is True
-    assert action.sent == ["%s -> /tmp/ansible/binary" % program]
+    assert action.transfers == ["%s -> /tmp/ansible/binary" % program]
     assert [call["binary"].get("path") for call in action.executed] == [None, "/tmp/ansible/binary"]
 
 
@@ -147,10 +147,10 @@ def test_a_binary_is_sent_only_when_the_host_needs_it(program: pathlib.Path) -> 
     [("-C -o ControlMaster=auto", "binary.gz"), ("-o compression=yes", "binary.gz"), ("-o ControlPath=/tmp/x-C", "binary"), ("", "binary")],
 )
 def test_a_binary_is_compressed_only_if_ssh_would_compress_it(monkeypatch, program, ssh_args, name):
-    monkeypatch.setattr(Connection, "ssh_args", ssh_args)
-    action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, DONE])
+    monkeypatch.setattr(FakeConnection, "ssh_args", ssh_args)
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, UNCHANGED])
     action.run(task_vars={})
-    local, remote = action.sent[0].split(" -> ")
+    local, remote = action.transfers[0].split(" -> ")
     content = pathlib.Path(local).read_bytes()
     assert (gzip.decompress(content) if name.endswith(".gz") else content) == b"program"
     assert (remote, action.executed[1]["binary"]["path"], action.executed[1]["binary"]["size"]) == ("/tmp/ansible/" + name, remote, 7)
@@ -165,126 +165,130 @@ def test_a_binary_of_several_parts_is_compressed_once(monkeypatch, program, tmp_
     assert gzip.decompress(archive.read_bytes()) == b"program"
 
 
-@pytest.mark.parametrize(("checked", "room", "sent"), [(False, 22, True), (False, 21, False), (True, 22, False)])
+@pytest.mark.parametrize(("check_mode", "free_space", "is_sent"), [(False, 22, True), (False, 21, False), (True, 22, False)])
 def test_a_new_host_with_enough_space_gets_the_program_in_advance(
-    monkeypatch: pytest.MonkeyPatch, program: pathlib.Path, checked: bool, room: int, sent: bool
+    monkeypatch: pytest.MonkeyPatch, program: pathlib.Path, check_mode: bool, free_space: int, is_sent: bool
 ) -> None:
     """This saves a second module execution per host in a first deployment. It must not fill the disk or happen in check mode."""
     options = {"name": "tiny", "root": "/opt/tiny", "user": "t", "group": "t", "unit": "Environment=HORAE_GENERATION=@generation@\n"}
-    action = Action({**options, "binary": {"name": "tinyd", "src": str(program)}}, [DONE])
-    monkeypatch.setattr(action._task, "check_mode", checked)
-    printed = "%s\nroom %d 1\nover\n%s\n" % (output.BEGIN, room, output.END)
-    monkeypatch.setattr(action, "_low_level_execute_command", lambda *_args, **_more: {"stdout": printed})
+    action = FakeHostAction({**options, "binary": {"name": "tinyd", "src": str(program)}}, [UNCHANGED])
+    monkeypatch.setattr(action._task, "check_mode", check_mode)
+    printed = "%s\nroom %d 1\nover\n%s\n" % (output.BEGIN, free_space, output.END)
+    monkeypatch.setattr(action, "_low_level_execute_command", lambda *_args, **_options: {"stdout": printed})
     assert not action.run(task_vars={}).get("failed")
     assert len(action.executed) == 1
-    assert action.sent == (["%s -> /tmp/ansible/binary" % program] if sent else [])
+    assert action.transfers == (["%s -> /tmp/ansible/binary" % program] if is_sent else [])
 
 
-PINNED = "registry.example.com/tiny@sha256:" + "a" * 64
+PINNED_IMAGE = "registry.example.com/tiny@sha256:" + "a" * 64
 
 
-class Clear:
+class FakeTemplar:
     """A fake templar that returns values unchanged."""
 
     def template(self, value: Any) -> Any:
         return value
 
 
-def image(**more: Any) -> Dict[str, Any]:
-    return {"engine": "podman", "src": "docker://" + PINNED, "program": "/usr/bin/tinyd", "hint": "Set tiny_binary.", **more}
+def image_option(**overrides: Any) -> Dict[str, Any]:
+    return {"engine": "podman", "src": "docker://" + PINNED_IMAGE, "program": "/usr/bin/tinyd", "hint": "Set tiny_binary.", **overrides}
 
 
 def test_an_image_is_named_by_its_digest_and_its_engine_is_a_package() -> None:
-    action = Action({"image": image()}, [DONE])
+    action = FakeHostAction({"image": image_option()}, [UNCHANGED])
     assert action.run(task_vars={}) == {"changed": False, "steps": []}
-    (sent,) = action.executed
-    assert sent["image"]["reference"] == PINNED and not sent["image"].get("archive")
-    assert {"name": "podman", "provides": "/usr/bin/podman"} in sent["packages"]
+    (module_args,) = action.executed
+    assert module_args["image"]["reference"] == PINNED_IMAGE and not module_args["image"].get("archive")
+    assert {"name": "podman", "provides": "/usr/bin/podman"} in module_args["packages"]
 
 
 def test_an_image_archive_is_sent_only_when_the_host_needs_it(tmp_path: pathlib.Path) -> None:
     path, (identity,) = docker_archive(tmp_path, "v1")
-    option = image(src="docker-archive:%s" % path)
-    action = Action({"image": option}, [DONE])
+    option = image_option(src="docker-archive:%s" % path)
+    action = FakeHostAction({"image": option}, [UNCHANGED])
     action.run(task_vars={})
-    assert action.sent == [] and action.executed[0]["image"]["reference"] == identity
-    action = Action({"image": option}, [{"needs": ["image"], "packages": []}, dict(DONE, changed=True)])
+    assert action.transfers == [] and action.executed[0]["image"]["reference"] == identity
+    action = FakeHostAction({"image": option}, [{"needs": ["image"], "packages": []}, dict(UNCHANGED, changed=True)])
     assert action.run(task_vars={})["changed"] is True
-    assert action.sent == ["%s -> /tmp/ansible/binary" % path]
+    assert action.transfers == ["%s -> /tmp/ansible/binary" % path]
     assert [call["image"].get("path") for call in action.executed] == [None, "/tmp/ansible/binary"]
 
 
 @pytest.mark.parametrize("archived", [False, True])
 def test_the_registry_login_is_passed_only_for_registry_images(tmp_path: pathlib.Path, archived: bool) -> None:
-    option = image(src="docker-archive:%s" % docker_archive(tmp_path, "v1")[0]) if archived else image()
-    action = Action({"image": option}, [DONE])
-    action._templar = Clear()
-    action.run(task_vars={"horaedb_cluster_registry_username": "me", "horaedb_cluster_registry_password": "canary", "horaedb_cluster_registry_tls_verify": False})
-    sent = action.executed[0]["image"]
-    assert ("canary" in json.dumps(sent)) is not archived
-    assert sent.get("tls_verify") is (None if archived else False)
+    option = image_option(src="docker-archive:%s" % docker_archive(tmp_path, "v1")[0]) if archived else image_option()
+    action = FakeHostAction({"image": option}, [UNCHANGED])
+    action._templar = FakeTemplar()
+    action.run(
+        task_vars={"horaedb_cluster_registry_username": "me", "horaedb_cluster_registry_password": "canary", "horaedb_cluster_registry_tls_verify": False}
+    )
+    image_args = action.executed[0]["image"]
+    assert ("canary" in json.dumps(image_args)) is not archived
+    assert image_args.get("tls_verify") is (None if archived else False)
 
 
 def test_an_invalid_image_fails_on_the_controller_and_names_its_variable() -> None:
-    action = Action({"image": image(src="docker://registry.example.com/tiny:latest")}, [])
+    action = FakeHostAction({"image": image_option(src="docker://registry.example.com/tiny:latest")}, [])
     result = action.run(task_vars={})
     assert result["failed"] and "has no digest" in result["msg"] and result["msg"].endswith("Set tiny_binary.")
 
 
 def test_module_options_appear_in_neither_syslog_nor_the_result(program: pathlib.Path) -> None:
-    action = Action({"binary": {"name": "tinyd", "src": str(program)}}, [dict(DONE, failed=True, msg="no")])
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [dict(UNCHANGED, failed=True, msg="no")])
     result = action.run(task_vars={"a": 1})
     assert "canary" not in json.dumps(result) and "invocation" not in result
-    assert action.vars == [{"a": 1, "ansible_no_target_syslog": True}]
+    assert action.task_vars == [{"a": 1, "ansible_no_target_syslog": True}]
 
 
 @pytest.mark.parametrize("failures", [0, 1])
 def test_the_package_cache_is_updated_only_after_a_failed_installation(failures: int) -> None:
-    installer = Installer(failures)
+    installer = FakeInstaller(failures)
     args = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
-    action = Action(args, [{"needs": ["packages"], "packages": ["x"]}, DONE], installer)
+    action = FakeHostAction(args, [{"needs": ["packages"], "packages": ["x"]}, UNCHANGED], installer)
     result = action.run(task_vars={})
     assert (result["changed"], result["steps"]) == (True, ["install package x"])
-    plain: Dict[str, Any] = {"name": "x", "state": "present"}
-    assert installer.asked == [plain, dict(plain, update_cache=True)][: failures + 1]
+    install_args: Dict[str, Any] = {"name": "x", "state": "present"}
+    assert installer.requests == [install_args, dict(install_args, update_cache=True)][: failures + 1]
 
 
 @pytest.mark.parametrize(("provider", "installed"), [("docker", ["docker"]), ("docker_cli", ["docker", "docker_cli"])])
 def test_a_package_is_skipped_if_another_package_provided_its_path(provider: str, installed: List[str]) -> None:
     """Debian 13 needs a separate package for the docker client, and Debian 12 doesn't have that package."""
     packages = [{"name": name, "provides": "/usr/bin/docker"} for name in ("docker", "docker_cli")]
-    installer = Installer(0, **{provider: "/usr/bin/docker"})
-    Action({"executable": "/usr/sbin/x", "packages": packages}, [{"needs": ["packages"], "packages": ["docker"]}, DONE], installer).run(task_vars={})
-    assert [task["name"] for task in installer.asked] == installed
+    installer = FakeInstaller(0, **{provider: "/usr/bin/docker"})
+    FakeHostAction({"executable": "/usr/sbin/x", "packages": packages}, [{"needs": ["packages"], "packages": ["docker"]}, UNCHANGED], installer).run(
+        task_vars={}
+    )
+    assert [task["name"] for task in installer.requests] == installed
 
 
-@pytest.mark.parametrize("new", [True, False])
-def test_an_unused_service_is_disabled_only_if_its_package_is_new(new: bool) -> None:
+@pytest.mark.parametrize("is_new_package", [True, False])
+def test_an_unused_service_is_disabled_only_if_its_package_is_new(is_new_package: bool) -> None:
     args = {"executable": "/opt/x", "packages": [{"name": "x", "provides": "/opt/x", "unused_service": "x.service"}]}
-    installer = Installer(0)
-    installer.changed = new
-    action = Action(args, [{"needs": ["packages"], "packages": ["x"]}, DONE], installer)
+    installer = FakeInstaller(0)
+    installer.changed = is_new_package
+    action = FakeHostAction(args, [{"needs": ["packages"], "packages": ["x"]}, UNCHANGED], installer)
     action.run(task_vars={})
-    assert ("systemctl disable --now x.service" in action.commands) is new
+    assert ("systemctl disable --now x.service" in action.commands) is is_new_package
 
 
 def test_a_failed_installation_or_a_still_missing_path_is_an_error() -> None:
     args = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
     needs = {"needs": ["packages"], "packages": ["x"]}
-    result = Action(args, [needs, needs], Installer(2)).run(task_vars={})
+    result = FakeHostAction(args, [needs, needs], FakeInstaller(2)).run(task_vars={})
     assert result["failed"] and "x can't be installed: No package matching" in result["msg"]
-    result = Action(args, [needs, needs], Installer(0)).run(task_vars={})
+    result = FakeHostAction(args, [needs, needs], FakeInstaller(0)).run(task_vars={})
     assert result["failed"] and "x (for /usr/sbin/x)" in result["msg"]
 
 
 def test_a_missing_binary_fails_before_the_module_runs(tmp_path: pathlib.Path) -> None:
-    action = Action({"binary": {"name": "tinyd", "src": str(tmp_path / "missing")}}, [])
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(tmp_path / "missing")}}, [])
     result = action.run(task_vars={})
     assert result["failed"] and "No such file" in result["msg"] and action.executed == []
 
 
 @pytest.mark.parametrize(
-    ("binary", "says"),
+    ("binary", "message"),
     [
         ({"src": "{program}", "checksum": "sha256:" + "0" * 64}, "Correct the checksum or the path."),
         ({"src": "http://127.0.0.1:1/tinyd"}, "binary.checksum is missing"),
@@ -294,25 +298,25 @@ def test_a_missing_binary_fails_before_the_module_runs(tmp_path: pathlib.Path) -
         ({"src": "docker://example.com/tinyd"}, "tag nor a digest"),
     ],
 )
-def test_an_invalid_binary_option_fails_and_names_its_variable(binary: Dict[str, Any], says: str, program: pathlib.Path) -> None:
+def test_an_invalid_binary_option_fails_and_names_its_variable(binary: Dict[str, Any], message: str, program: pathlib.Path) -> None:
     binary_option = {key: value.format(program=program) if isinstance(value, str) else value for key, value in binary.items()}
-    action = Action({"binary": {"name": "tinyd", "hint": "It is set by tiny_binary.", **binary_option}}, [])
+    action = FakeHostAction({"binary": {"name": "tinyd", "hint": "It is set by tiny_binary.", **binary_option}}, [])
     result = action.run(task_vars={})
-    assert result["failed"] and says in result["msg"] and "tiny_binary" in result["msg"] and action.executed == []
+    assert result["failed"] and message in result["msg"] and "tiny_binary" in result["msg"] and action.executed == []
 
 
 def test_the_binary_source_may_be_a_url(program: pathlib.Path) -> None:
     """The same role variable takes a path or a URL."""
     sha256 = "sha256:" + hashlib.sha256(b"program").hexdigest()
     args = {"binary": {"name": "tinyd", "src": program.as_uri(), "checksum": sha256}}
-    action = Action(args, [{"needs": ["binary"], "packages": []}, DONE])
+    action = FakeHostAction(args, [{"needs": ["binary"], "packages": []}, UNCHANGED])
     assert not action.run(task_vars={}).get("failed")
-    assert [line.endswith(" -> /tmp/ansible/binary") for line in action.sent] == [True]
+    assert [line.endswith(" -> /tmp/ansible/binary") for line in action.transfers] == [True]
 
 
 @pytest.mark.parametrize("state", ["stopped", "absent"])
 def test_the_binary_is_not_needed_to_stop_or_remove_a_daemon(state: str) -> None:
-    action = Action({"state": state, "binary": {"name": "tinyd", "src": "/no/such/file"}}, [DONE])
+    action = FakeHostAction({"state": state, "binary": {"name": "tinyd", "src": "/no/such/file"}}, [UNCHANGED])
     assert not action.run(task_vars={}).get("failed")
 
 
@@ -361,7 +365,7 @@ def test_the_module_result_never_contains_the_options(
 
 
 # The parent simulates ansible-playbook. The child simulates its worker and shares its stdout.
-RUN = """
+PARENT_AND_WORKER_SCRIPT = """
 import os, sys, time
 sys.path[:0] = %r
 from ansible_collections.horaedb.cluster.plugins.action.daemon import end_with_the_run
@@ -374,7 +378,7 @@ time.sleep(60)
 
 def test_a_worker_exits_when_its_run_is_killed() -> None:
     """Otherwise a run whose terminal was closed could still stop a daemon while the next run is active."""
-    with subprocess.Popen([sys.executable, "-c", RUN % sys.path], stdout=subprocess.PIPE) as process:
+    with subprocess.Popen([sys.executable, "-c", PARENT_AND_WORKER_SCRIPT % sys.path], stdout=subprocess.PIPE) as process:
         assert process.stdout and process.stdout.readline() == b"ready\n"
         process.kill()
         assert select.select([process.stdout], [], [], 10)[0] and process.stdout.read() == b""

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from tests.unit.action.test_checks import ansible
+from tests.unit.action.playbook_runner import ansible
 
 
 @pytest.mark.parametrize("action", ["config_adopt", "connection_check"])

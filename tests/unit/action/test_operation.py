@@ -15,89 +15,93 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import jou
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal import Operation
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import this_run
 
-from tests.unit.action.test_checks import Play, needs_root
+from tests.unit.action.playbook_runner import Play, needs_root
 from tests.unit.helpers.cluster_world import World, ok
 from tests.unit.helpers.etcd_server import etcd
 
 # 127.0.0.1, in a notation that the rules for loopback addresses don't recognize.
-HERE = "0x7f000001"
+LOCAL_ADDRESS = "0x7f000001"
 
 
 @pytest.fixture
-def this(monkeypatch: pytest.MonkeyPatch) -> Operation:
+def current_run(monkeypatch: pytest.MonkeyPatch) -> Operation:
     monkeypatch.setattr(context, "CLIARGS", {"args": ["restart.yml"]})
     return this_run()
 
 
-def test_the_lock_is_taken_over_only_from_a_dead_holder(this: Operation) -> None:
-    for holder, calls, failed in ((replace(this, started="1"), 2, False), (this, 1, True)):
-        asked: list[Any] = []
+def test_the_lock_is_taken_over_only_from_a_dead_holder(current_run: Operation) -> None:
+    for holder, calls, failed in ((replace(current_run, started="1"), 2, False), (current_run, 1, True)):
+        requests: list[Any] = []
 
-        def module(module_args: dict[str, Any], holder: Operation = holder, asked: list[Any] = asked) -> dict[str, Any]:
-            asked.append(module_args)
+        def fake_module(module_args: dict[str, Any], holder: Operation = holder, requests: list[Any] = requests) -> dict[str, Any]:
+            requests.append(module_args)
             if holder.id in module_args["take_over"]:
                 return {"operation": module_args["operation"]}
             return {"failed": True, "holder": holder.to_dict()}
 
-        answer = operation.acquire_lock(module, {"topology": {}}, [])
-        assert (len(asked), bool(answer.get("failed"))) == (calls, failed)
-        assert bool(answer.get("warnings")) is not failed
+        result = operation.acquire_lock(fake_module, {"topology": {}}, [])
+        assert (len(requests), bool(result.get("failed"))) == (calls, failed)
+        assert bool(result.get("warnings")) is not failed
 
 
 @pytest.mark.parametrize(
-    ("holder", "goes_on"),
-    [({"started": "1", "since": "2020-01-01T00:00:00Z"}, True), ({"started": "1", "since": "2999-01-01T00:00:00Z"}, False), ({"since": "2020-01-01T00:00:00Z"}, False)],
-    ids=["died before", "began later", "lives"],
+    ("holder", "continues"),
+    [
+        ({"started": "1", "since": "2020-01-01T00:00:00Z"}, True),
+        ({"started": "1", "since": "2999-01-01T00:00:00Z"}, False),
+        ({"since": "2020-01-01T00:00:00Z"}, False),
+    ],
+    ids=["earlier dead holder", "later dead holder", "running holder"],
 )
-def test_a_run_begun_without_a_cluster_takes_over_only_earlier_dead_locks(this: Operation, holder: dict[str, str], goes_on: bool) -> None:
+def test_a_run_begun_without_a_cluster_takes_over_only_earlier_dead_locks(current_run: Operation, holder: dict[str, str], continues: bool) -> None:
     """A repeated command must not fail on its predecessor's lock, and must not undo the work of a later run."""
-    held = [replace(this, id="other", **holder)]
+    holders = [replace(current_run, id="other", **holder)]
 
-    def module(module_args: dict[str, Any]) -> dict[str, Any]:
-        assert module_args["operation"] == this.to_dict()
-        if held and held[0].id not in module_args.get("take_over", ()):
-            return {"failed": True, "kind": "lock.lost", "holder": held[0].to_dict()}
-        held.clear()
+    def fake_module(module_args: dict[str, Any]) -> dict[str, Any]:
+        assert module_args["operation"] == current_run.to_dict()
+        if holders and holders[0].id not in module_args.get("take_over", ()):
+            return {"failed": True, "kind": "lock.lost", "holder": holders[0].to_dict()}
+        holders.clear()
         return {"state": module_args["state"]}
 
-    answer = operation.continue_operation(module, module, {"state": "step", "topology": {}, "operation": this.to_dict()})
-    assert (answer.get("state"), bool(held)) == (("step", False) if goes_on else (None, True))
+    result = operation.continue_operation(fake_module, fake_module, {"state": "step", "topology": {}, "operation": current_run.to_dict()})
+    assert (result.get("state"), bool(holders)) == (("step", False) if continues else (None, True))
 
 
-def test_two_dead_runs_are_taken_over_one_after_the_other(this: Operation) -> None:
+def test_two_dead_runs_are_taken_over_one_after_the_other(current_run: Operation) -> None:
     """A first deployment must be repeatable after it was killed twice, before and after the cluster came up."""
-    before, after = replace(this, id="before", started="1"), replace(this, id="after", started="1")
+    before, after = replace(current_run, id="before", started="1"), replace(current_run, id="after", started="1")
 
-    def module(module_args: dict[str, Any]) -> dict[str, Any]:
+    def fake_module(module_args: dict[str, Any]) -> dict[str, Any]:
         for holder in (before, after):
             if holder.id not in module_args["take_over"]:
                 return {"failed": True, "holder": holder.to_dict()}
         return {"operation": module_args["operation"]}
 
-    answer = operation.acquire_lock(module, {"topology": {}}, [])
-    assert not answer.get("failed")
-    assert len(answer["warnings"]) == 2
+    result = operation.acquire_lock(fake_module, {"topology": {}}, [])
+    assert not result.get("failed")
+    assert len(result["warnings"]) == 2
 
 
 def running_inventory(world: World) -> dict[str, Any]:
     """Return an inventory for this machine, and adjust the fake cluster to match it."""
     member, node = world.members["meta1"], world.nodes["db1"]
-    here = {"ansible_host": HERE, "horaemeta_binary": "/usr/bin/python3", "horaedb_binary": "/usr/bin/python3"}
-    member.listed = lambda: {"ID": str(member.id), "name": "m1", "peerURLs": ["http://%s:2380" % HERE]}  # type: ignore[method-assign]
-    world.broken["/debug/leader"] = ok("http://%s:%d" % (HERE, member.etcd.port))
-    node.server_addr = HERE
+    host_vars = {"ansible_host": LOCAL_ADDRESS, "horaemeta_binary": "/usr/bin/python3", "horaedb_binary": "/usr/bin/python3"}
+    member.listed = lambda: {"ID": str(member.id), "name": "m1", "peerURLs": ["http://%s:2380" % LOCAL_ADDRESS]}  # type: ignore[method-assign]
+    world.broken["/debug/leader"] = ok("http://%s:%d" % (LOCAL_ADDRESS, member.etcd.port))
+    node.server_addr = LOCAL_ADDRESS
     world.view = [(shard, node.name) for shard in range(8)]
     return {
-        "horaemeta": {"hosts": {"m1": {**here, "horaemeta_http_port": member.api.port, "horaemeta_client_port": member.etcd.port}}},
-        "horaedb": {"hosts": {"d1": {**here, "horaedb_http_port": node.http.port, "horaedb_grpc_port": node.grpc_port}}},
+        "horaemeta": {"hosts": {"m1": {**host_vars, "horaemeta_http_port": member.api.port, "horaemeta_client_port": member.etcd.port}}},
+        "horaedb": {"hosts": {"d1": {**host_vars, "horaedb_http_port": node.http.port, "horaedb_grpc_port": node.grpc_port}}},
     }
 
 
-def included(role: str, tasks_from: str, **variables: Any) -> dict[str, Any]:
+def include_role_task(role: str, tasks_from: str, **variables: Any) -> dict[str, Any]:
     return {"ansible.builtin.include_role": {"name": "horaedb.cluster." + role, "tasks_from": tasks_from}, "vars": variables}
 
 
-PREFLIGHT = included("preflight", "validate", preflight_take_lock=True)
+PREFLIGHT = include_role_task("preflight", "validate", preflight_take_lock=True)
 
 
 @pytest.fixture
@@ -113,14 +117,14 @@ def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: Worl
     """The second run also has to take over the lock that the first run left behind."""
     plays = [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}]
     groups, play = running_inventory(world), Play(tmp_path)
-    passed = play(groups, plays)
-    assert passed.code == 0 and "changed=1" not in passed.text, passed.text
+    first_run = play(groups, plays)
+    assert first_run.code == 0 and "changed=1" not in first_run.text, first_run.text
     holder = operation_lock.EtcdLock(world.topology, 2).holder()
     assert holder is not None and holder.what == "play.yml"
-    refused = play(groups, plays, horaemeta_default_cluster_shard_total=16)
-    refused.refused("1 finding; no host has been touched:", "[live.shard-total]")
-    assert "silent_nodes" not in refused.text
-    assert "taken over" in " ".join(refused.text.split()), refused.text
+    refused_run = play(groups, plays, horaemeta_default_cluster_shard_total=16)
+    refused_run.refused("1 finding; no host has been touched:", "[live.shard-total]")
+    assert "silent_nodes" not in refused_run.text
+    assert "taken over" in " ".join(refused_run.text.split()), refused_run.text
     assert operation_lock.EtcdLock(world.topology, 2).holder() is None
     assert [(entry.operation, entry.result) for entry in journal.Journal(world.topology).entries()] == [(holder, journal.INTERRUPTED)]
 
@@ -129,13 +133,13 @@ def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: Worl
 def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: World, tmp_path: pathlib.Path) -> None:
     """They use the guard role, the `operation` option of topology_check, the operation role's old task files and the text of cluster_info."""
     groups, play = running_inventory(world), Play(tmp_path)
-    checked = {"horaedb.cluster.topology_check": {"operation": True}, "register": "checked"}
-    read = {"horaedb.cluster.cluster_info": {"topology": "{{ checked.topology }}"}, "register": "read"}
-    begun = {"ansible.builtin.assert": {"that": ["checked.operation.id == preflight_result.operation.id", "read.lines | length > 0"]}}
-    tasks = [{**task, "run_once": True} for task in (checked, read, begun)]
-    guard = {"ansible.builtin.include_role": {"name": "horaedb.cluster.guard"}, "vars": {"__guard_operation": True}}
-    ended = [included("operation", "step", __operation_step="restart d1"), included("operation", "ended")]
-    run = play(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [guard, *tasks, *ended]}])
+    check_task = {"horaedb.cluster.topology_check": {"operation": True}, "register": "checked"}
+    info_task = {"horaedb.cluster.cluster_info": {"topology": "{{ checked.topology }}"}, "register": "read"}
+    assert_task = {"ansible.builtin.assert": {"that": ["checked.operation.id == preflight_result.operation.id", "read.lines | length > 0"]}}
+    tasks = [{**task, "run_once": True} for task in (check_task, info_task, assert_task)]
+    guard_task = {"ansible.builtin.include_role": {"name": "horaedb.cluster.guard"}, "vars": {"__guard_operation": True}}
+    end_tasks = [include_role_task("operation", "step", __operation_step="restart d1"), include_role_task("operation", "ended")]
+    run = play(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [guard_task, *tasks, *end_tasks]}])
     assert run.code == 0, run.text
     [entry] = journal.Journal(world.topology).entries()
     assert ({step.name for step in entry.steps}, entry.result) == ({"restart d1"}, journal.OK)
@@ -148,16 +152,16 @@ def test_the_lock_is_released_if_rereading_the_inventory_fails(world: World, tmp
     acquired, groups = tmp_path / "acquired", running_inventory(world)
     world.before_answer = lambda _call: acquired.touch()
     groups["horaedb"]["hosts"]["d1"]["horaedb_mysql_port"] = "{{ lookup('ansible.builtin.pipe', 'test ! -e %s && echo 3307') | int }}" % acquired
-    refused = Play(tmp_path)(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}])
-    assert acquired.exists() and refused.code != 0, refused.text
+    refused_run = Play(tmp_path)(groups, [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}])
+    assert acquired.exists() and refused_run.code != 0 and "horaedb_mysql_port" in refused_run.text, refused_run.text
     assert operation_lock.EtcdLock(world.topology, 2).holder() is None
 
 
 @needs_root
 @pytest.mark.parametrize("fails", [False, True])
 def test_success_and_failure_both_release_the_lock_and_are_journaled(world: World, tmp_path: pathlib.Path, fails: bool) -> None:
-    work = [included("operation", "renew_lock", operation_step="restart d1"), {"ansible.builtin.fail": {"msg": "the disk is full"}, "when": fails}]
-    block = {"block": [*work, included("operation", "release_lock")], "rescue": [included("operation", "fail")]}
+    work = [include_role_task("operation", "renew_lock", operation_step="restart d1"), {"ansible.builtin.fail": {"msg": "the disk is full"}, "when": fails}]
+    block = {"block": [*work, include_role_task("operation", "release_lock")], "rescue": [include_role_task("operation", "fail")]}
     run = Play(tmp_path)(running_inventory(world), [{"hosts": "all", "tasks": [PREFLIGHT, block]}])
     [entry] = journal.Journal(world.topology).entries()
     assert {step.name for step in entry.steps} == {"restart d1"}
@@ -174,15 +178,15 @@ def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[.
     world = make_world(members=1)
     world.nodes["db3"].shards.clear()
     facts = {"preflight_result": {"topology_json": json.dumps(world.topology.to_dict())}}
-    choose = {"ansible.builtin.add_host": {"name": "{{ item }}", "groups": "horaedb_to_restart"}, "loop": list(world.nodes)}
+    add_hosts = {"ansible.builtin.add_host": {"name": "{{ item }}", "groups": "horaedb_to_restart"}, "loop": list(world.nodes)}
     print_order = {"ansible.builtin.debug": {"msg": "in this order: {{ groups['horaedb_in_order'] | join(', ') }}"}}
-    tasks = [{"ansible.builtin.set_fact": facts}, choose, included("operation", "order_nodes"), print_order]
+    tasks = [{"ansible.builtin.set_fact": facts}, add_hosts, include_role_task("operation", "order_nodes"), print_order]
     run = Play(tmp_path)({"horaedb": {"hosts": {node: {} for node in world.nodes}}}, [{"hosts": "all", "tasks": tasks}])
     assert run.code == 0 and "in this order: db3, db1, db2" in run.text, run.text
 
 
 def test_data_can_be_removed_without_preflight(tmp_path: pathlib.Path) -> None:
     (tmp_path / "data").mkdir()
-    task = included("operation", "remove_data", operation_data_paths=[str(tmp_path / "data")], operation_data_user="no-such-user")
+    task = include_role_task("operation", "remove_data", operation_data_paths=[str(tmp_path / "data")], operation_data_user="no-such-user")
     run = Play(tmp_path)({"horaedb": {"hosts": {"d1": {}}}}, [{"hosts": "all", "tasks": [task]}], horaedb_cluster_destroy_data=True)
     assert run.code == 0 and not (tmp_path / "data").exists(), run.text

@@ -18,7 +18,7 @@ FILTERS = cluster.FilterModule().filters()
 UNIT = {"description": "d", "user": "u", "group": "g", "command": "c"}
 
 
-class Lazy(Mapping[str, Any]):
+class NonDictMapping(Mapping[str, Any]):
     """A mapping that isn't a dict, like Ansible's own mappings."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
@@ -34,12 +34,12 @@ class Lazy(Mapping[str, Any]):
         return len(self._values)
 
 
-class Tagged(str):
+class TaggedStr(str):
     """A str subclass, like Ansible's strings that carry their origin."""
 
 
 def test_to_toml_writes_plain_types() -> None:
-    tree = Lazy({"a": Tagged("x"), "t": Lazy({"n": 1, "on": True, "list": (1, 2)})})
+    tree = NonDictMapping({"a": TaggedStr("x"), "t": NonDictMapping({"n": 1, "on": True, "list": (1, 2)})})
     assert tomllib.loads(FILTERS["to_toml"](tree)) == {"a": "x", "t": {"n": 1, "on": True, "list": [1, 2]}}
 
 
@@ -56,22 +56,22 @@ def test_to_toml_names_the_missing_library(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_config_filters_accept_a_serialized_topology() -> None:
-    serialized = Lazy(good().to_dict())
+    serialized = NonDictMapping(good().to_dict())
     overrides = {"logger": {"level": "debug"}}
     assert FILTERS["horaemeta_config"](serialized, "meta1") == daemon_config.horaemeta_config(good(), "meta1")
     assert FILTERS["horaedb_config"](serialized, "db1", overrides) == daemon_config.horaedb_config(good(), "db1", overrides)
 
 
 @pytest.mark.parametrize(
-    ("name", "topology", "host", "words"),
+    ("name", "topology", "host", "message"),
     [
         ("horaemeta_config", good().to_dict(), "db1", "horaemeta_config: db1 is not a HoraeMeta member"),
         ("horaedb_config", good().to_dict(), "meta1", "horaedb_config: meta1 is not a HoraeDB data node"),
         ("horaedb_config", {}, "db1", "horaedb_config: "),
     ],
 )
-def test_config_filters_refuse_a_wrong_host_or_topology(name: str, topology: Any, host: str, words: str) -> None:
-    with pytest.raises(AnsibleFilterError, match=words):
+def test_config_filters_refuse_a_wrong_host_or_topology(name: str, topology: Any, host: str, message: str) -> None:
+    with pytest.raises(AnsibleFilterError, match=message):
         FILTERS[name](topology, host)
 
 
@@ -90,8 +90,8 @@ def test_service_unit_refuses_invalid_options(change: dict[str, Any]) -> None:
 
 
 def test_host_files_returns_four_files_and_refuses_an_incomplete_spec() -> None:
-    spec = {"name": "n", "user": "u", "data_dirs": (Tagged("/d"),), "log_dir": "/l"}
-    assert [file["path"] for file in FILTERS["host_files"](Lazy(spec))] == [
+    spec = {"name": "n", "user": "u", "data_dirs": (TaggedStr("/d"),), "log_dir": "/l"}
+    assert [file["path"] for file in FILTERS["host_files"](NonDictMapping(spec))] == [
         "/etc/sysusers.d/n.conf",
         "/etc/tmpfiles.d/n.conf",
         "/etc/logrotate.d/n",
@@ -186,15 +186,15 @@ def test_hosts_of_custom_groups_are_added_to_the_standard_groups() -> None:
 
 
 @pytest.mark.parametrize(
-    ("groups", "why"),
+    ("groups", "message"),
     [
         ({"tsdb_data": ["d1"]}, "horaemeta_group is tsdb_meta, and no host is in a group of that name"),
         ({"tsdb_meta": ["m1"], "horaemeta": ["m1", "m9"]}, r"the group horaemeta has other hosts as well \(m9\)"),
     ],
 )
-def test_an_empty_or_conflicting_custom_group_is_refused(groups: Mapping[str, list[str]], why: str) -> None:
+def test_an_empty_or_conflicting_custom_group_is_refused(groups: Mapping[str, list[str]], message: str) -> None:
     """A misspelt group would make the run do nothing, and a member of another cluster could be mistaken for one of this cluster."""
-    with pytest.raises(AnsibleFilterError, match=why):
+    with pytest.raises(AnsibleFilterError, match=message):
         FILTERS["hosts_of_other_groups"](groups, "tsdb_meta", "horaedb")
 
 
@@ -207,7 +207,7 @@ def test_daemons_in_use_come_from_the_registered_role_results() -> None:
         "meta1": {"horaemeta_result": {"before": old, "after": old}, "shard_keeper_result": {"before": {}, "after": {}}},
         "other": {},
     }
-    assert FILTERS["daemons_in_use"]([*values, "gone"], Lazy(values)) == {
+    assert FILTERS["daemons_in_use"]([*values, "gone"], NonDictMapping(values)) == {
         "before": {"db1": {"horaedb": old}, "meta1": {"horaemeta": old}},
         "after": {"db1": {"horaedb": new, "meta_proxy": new}, "meta1": {"horaemeta": old}},
     }
@@ -227,14 +227,14 @@ def test_failures_lists_the_failed_hosts_or_all_if_one_is_unreachable() -> None:
 
 
 @pytest.mark.parametrize(
-    ("wanted", "source"),
+    ("restore_from", "source"),
     [("newest", ("m2", "/var/lib/horaemeta")), ("m1:/backups/old", ("m1", "/backups/old")), ("/srv/copy", ("", "/srv/copy")), (None, None), ("m1", None)],
 )
-def test_the_restore_source_is_the_newest_or_the_named_source(wanted: Any, source: Any) -> None:
+def test_the_restore_source_is_the_newest_or_the_named_source(restore_from: Any, source: Any) -> None:
     """If no valid source is named, the refusal lists the sources, newest first."""
-    old, new = ({"kind": kind, "path": path, "revision": revision, "keys": 9, "changed": "-"} for kind, path, revision in KINDS)
-    hostvars = {"m1": {"found": {"sources": [old]}}, "m2": {"found": {"sources": [new]}}}
-    choice = FILTERS["metadata_source"](["m1", "m2"], hostvars, "found", wanted)
+    old, new = ({"kind": kind, "path": path, "revision": revision, "keys": 9, "changed": "-"} for kind, path, revision in SOURCES)
+    hostvars = {"m1": {"sources_result": {"sources": [old]}}, "m2": {"sources_result": {"sources": [new]}}}
+    choice = FILTERS["metadata_source"](["m1", "m2"], hostvars, "sources_result", restore_from)
     if source is None:
         assert choice["refusal"].index("restore_from=m2 ") < choice["refusal"].index("restore_from=m1:/backups/old ")
     else:
@@ -245,7 +245,7 @@ def test_newest_is_refused_if_the_later_snapshot_has_a_lower_revision() -> None:
     """Metadata discarded by an earlier restore can have the higher revision. It must not replace the changes made since."""
     discarded = {"kind": "snapshot", "path": "/backups/old", "revision": 5000, "keys": 9, "changed": "2026-11-24T10:00:00Z"}
     current = {"kind": "snapshot", "path": "/backups/new", "revision": 3500, "keys": 9, "changed": "2026-11-25T10:00:00Z"}
-    choice = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": [discarded, current]}}}, "found", "newest")
+    choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": [discarded, current]}}}, "sources_result", "newest")
     assert choice["path"] == "" and "as after a restore" in choice["refusal"] and "restore_from=m1:/backups/new " in choice["refusal"]
 
 
@@ -253,12 +253,14 @@ def test_newest_picks_the_highest_revision_among_snapshots_taken_together() -> N
     """A member that lags by a few changes may write its snapshot last. That must not cause a refusal."""
     times = {5000: "2026-11-24T10:00:00Z", 4998: "2026-11-24T10:00:02Z"}
     hosts = {"m%d" % n: {"kind": "snapshot", "path": "/backups/new", "revision": n, "keys": 9, "changed": changed} for n, changed in times.items()}
-    choice = FILTERS["metadata_source"](list(hosts), {host: {"found": {"sources": [source]}} for host, source in hosts.items()}, "found", "newest")
+    choice = FILTERS["metadata_source"](
+        list(hosts), {host: {"sources_result": {"sources": [source]}} for host, source in hosts.items()}, "sources_result", "newest"
+    )
     assert choice == {"host": "m5000", "path": "/backups/new", "refusal": ""}
 
 
 @pytest.mark.parametrize(
-    ("wanted", "path"),
+    ("restore_from", "path"),
     [
         ("/backup/2026-12-22T10:00:00.snapshot", "/backup/2026-12-22T10:00:00.snapshot"),
         ("./10:00.snapshot", "/home/me/./10:00.snapshot"),
@@ -268,22 +270,22 @@ def test_newest_picks_the_highest_revision_among_snapshots_taken_together() -> N
         ("m9:/backups/old", ""),
     ],
 )
-def test_a_path_on_the_controller_may_have_colons(wanted: str, path: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_path_on_the_controller_may_have_colons(restore_from: str, path: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Snapshot names can contain a time. HOST:PATH is never looked up on the controller, and a relative path starts at the operator's directory."""
     monkeypatch.setenv("PWD", "/home/me")
     monkeypatch.setenv("HOME", "/root")
     old = {"kind": "snapshot", "path": "/backups/old", "revision": 7, "keys": 9, "changed": "-"}
-    choice = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": [old]}}}, "found", wanted)
+    choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": [old]}}}, "sources_result", restore_from)
     assert (choice["host"], choice["path"], bool(choice["refusal"])) == ("", path, not path)
 
 
-@pytest.mark.parametrize("wanted", ["newest", "m1", None])
-def test_without_member_sources_the_refusal_suggests_a_controller_path(wanted: Any) -> None:
+@pytest.mark.parametrize("restore_from", ["newest", "m1", None])
+def test_without_member_sources_the_refusal_suggests_a_controller_path(restore_from: Any) -> None:
     """`newest` must be neither treated as a file name nor suggested if there are no sources."""
-    choice = FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": []}}}, "found", wanted)
+    choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": []}}}, "sources_result", restore_from)
     assert choice["path"] == "" and choice["refusal"].startswith("no member has anything to restore from. ")
     assert "restore_from=PATH" in choice["refusal"] and "newest" not in choice["refusal"]
-    assert FILTERS["metadata_source"](["m1"], {"m1": {"found": {"sources": []}}}, "found", "/srv/copy")["path"] == "/srv/copy"
+    assert FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": []}}}, "sources_result", "/srv/copy")["path"] == "/srv/copy"
 
 
-KINDS = (("snapshot", "/backups/old", 7), ("database", "/var/lib/horaemeta", 12))
+SOURCES = (("snapshot", "/backups/old", 7), ("database", "/var/lib/horaemeta", 12))

@@ -12,24 +12,24 @@ from ansible_collections.horaedb.cluster.plugins.inventory import horaemeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Client
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import inventory_rules
 
-from tests.unit.action.test_checks import ansible
+from tests.unit.action.playbook_runner import ansible
 from tests.unit.helpers.cluster_world import World
 
-KEYED = [{"key": "horaedb_shards | length | string", "prefix": "shards"}]
+KEYED_GROUPS = [{"key": "horaedb_shards | length | string", "prefix": "shards"}]
 
 
-def write(folder: pathlib.Path, world: World, member: str, **more: object) -> None:
+def write_inventory(folder: pathlib.Path, world: World, member: str, **overrides: object) -> None:
     meta = world.topology.member(member)
     assert meta is not None
     options = {"plugin": "horaedb.cluster.horaemeta", "members": ["http://127.0.0.1:1", meta.etcd.url], "http_port": meta.http_port}
-    (folder / "production.horaemeta.yml").write_text(yaml.safe_dump({**options, **more}))
+    (folder / "production.horaemeta.yml").write_text(yaml.safe_dump({**options, **overrides}))
 
 
 def test_the_inventory_lists_members_leader_and_data_nodes(world: World, tmp_path: pathlib.Path) -> None:
     """The first configured member doesn't answer, so the plugin has to try the next one."""
-    write(tmp_path, world, "meta2", keyed_groups=KEYED)
+    write_inventory(tmp_path, world, "meta2", keyed_groups=KEYED_GROUPS)
     run = ansible(tmp_path, "inventory", "-i", "production.horaemeta.yml", "--list")
-    inventory = json.loads(run.stdout, object_hook=lambda found: found.get("__ansible_unsafe", found))
+    inventory = json.loads(run.stdout, object_hook=lambda value: value.get("__ansible_unsafe", value))
     assert "horaemeta" in inventory, run.stderr
     assert inventory["horaemeta"]["hosts"] == ["name-meta1", "name-meta2", "name-meta3"]
     assert inventory["horaemeta_leader"]["hosts"] == ["name-meta1"]
@@ -51,7 +51,7 @@ def test_a_member_that_does_not_answer_has_no_version(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("names", "only", "found"),
+    ("names", "is_single_member", "expected"),
     [
         (["0.0.0.0", "192.0.2.11"], False, "192.0.2.11"),
         (["0.0.0.0", "0.0.0.0"], True, "192.0.2.19"),
@@ -59,18 +59,18 @@ def test_a_member_that_does_not_answer_has_no_version(world: World) -> None:
         (["localhost"], False, None),
     ],
 )
-def test_a_remote_host_never_gets_a_loopback_or_wildcard_address(names: list[str], only: bool, found: str | None) -> None:
+def test_a_remote_host_never_gets_a_loopback_or_wildcard_address(names: list[str], is_single_member: bool, expected: str | None) -> None:
     """Otherwise, with a cluster installed with upstream's defaults, operators who reboot its hosts would reboot their own machine."""
-    if found is None:
+    if expected is None:
         with pytest.raises(AnsibleParserError, match="member one advertises the address localhost"):
-            horaemeta._reached(names, "192.0.2.19", only, "member one")
+            horaemeta._reached(names, "192.0.2.19", is_single_member, "member one")
     else:
-        assert horaemeta._reached(names, "192.0.2.19", only, "member one") == found
-    assert horaemeta._reached(names[:1], "127.0.0.1", only, "member one") == "127.0.0.1", "it is asked on this machine"
+        assert horaemeta._reached(names, "192.0.2.19", is_single_member, "member one") == expected
+    assert horaemeta._reached(names[:1], "127.0.0.1", is_single_member, "member one") == "127.0.0.1", "a member on this machine keeps the loopback address"
 
 
 def test_the_error_is_clear_when_no_member_answers(world: World, tmp_path: pathlib.Path) -> None:
-    write(tmp_path, world, "meta1")
+    write_inventory(tmp_path, world, "meta1")
     world.stop()
     run = ansible(tmp_path, "inventory", "-i", "production.horaemeta.yml", "--list", "--export")
     output = run.stdout + run.stderr
@@ -82,10 +82,10 @@ def test_an_invalid_member_url_is_reported_and_the_next_is_tried(world: World, t
     invalid_urls = ["192.0.2.11:2379", "http://[::1:2379", "http://192.0.2.12:port"]
     meta = world.topology.member("meta2")
     assert meta is not None
-    write(tmp_path, world, "meta2", members=[*invalid_urls, meta.etcd.url])
+    write_inventory(tmp_path, world, "meta2", members=[*invalid_urls, meta.etcd.url])
     run = ansible(tmp_path, "inventory", "-i", "production.horaemeta.yml", "--list")
     assert "name-meta1" in run.stdout, run.stderr
-    write(tmp_path, world, "meta2", members=invalid_urls)
+    write_inventory(tmp_path, world, "meta2", members=invalid_urls)
     run = ansible(tmp_path, "inventory", "-i", "production.horaemeta.yml", "--list")
     stderr = " ".join(run.stderr.split())
     assert stderr.count("write it as http://HOST:2379") >= len(invalid_urls) and "192.0.2.11:2379: not an http:// address" in stderr, stderr

@@ -42,14 +42,14 @@ def test_the_documentation_has_no_duplicate_keys(path: pathlib.Path) -> None:
     names = ("DOCUMENTATION", "RETURN")
     for node in ast.parse(path.read_text(encoding="utf-8")).body:
         if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) in names:
-            assert twice(yaml.compose(ast.literal_eval(node.value))) == []
+            assert duplicate_keys(yaml.compose(ast.literal_eval(node.value))) == []
 
 
-def twice(node: Any) -> list[str]:
+def duplicate_keys(node: Any) -> list[str]:
     """Return the keys that occur more than once in a mapping."""
     if isinstance(node, yaml.SequenceNode):
-        return [key for entry in node.value for key in twice(entry)]
+        return [key for entry in node.value for key in duplicate_keys(entry)]
     if not isinstance(node, yaml.MappingNode):
         return []
     keys = [key.value for key, _value in node.value]
-    return [key for key in dict.fromkeys(keys) if keys.count(key) > 1] + [key for _key, value in node.value for key in twice(value)]
+    return [key for key in dict.fromkeys(keys) if keys.count(key) > 1] + [key for _key, value in node.value for key in duplicate_keys(value)]

@@ -9,9 +9,9 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # About 190 KB of each payload are Ansible's own code.
-KILOBYTES = {"daemon": 345, "operation": 265, "cluster_ready": 280, "cluster_info": 265}
+MAX_KILOBYTES = {"daemon": 345, "operation": 265, "cluster_ready": 280, "cluster_info": 265}
 # Runs in a separate process, because Ansible's collection finder stays installed permanently.
-SIZES = """
+MEASURE_SCRIPT = """
 import json, sys
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
 _AnsibleCollectionFinder(paths=[sys.argv[1] + "/.collections"])._install()
@@ -35,6 +35,6 @@ print(json.dumps({name: size(name) for name in sys.argv[2:]}))
 
 def test_module_payloads_stay_within_their_size_limits() -> None:
     """A module that every run executes must not import half of the collection for one function."""
-    process = subprocess.run([sys.executable, "-c", SIZES, str(ROOT), *KILOBYTES], check=True, capture_output=True, text=True, timeout=60)
+    process = subprocess.run([sys.executable, "-c", MEASURE_SCRIPT, str(ROOT), *MAX_KILOBYTES], check=True, capture_output=True, text=True, timeout=60)
     sizes = json.loads(process.stdout)
-    assert {name: size for name, size in sizes.items() if size > KILOBYTES[name] * 1000} == {}
+    assert {name: size for name, size in sizes.items() if size > MAX_KILOBYTES[name] * 1000} == {}

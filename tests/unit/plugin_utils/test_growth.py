@@ -15,12 +15,12 @@ from tests.unit.helpers.model_inventory import MEMBERS, with_defaults
 CALLS_PER_HOST = 3500
 
 
-def calls(nodes: int) -> int:
+def count_calls(nodes: int) -> int:
     """Count the function calls needed to build the model and run its topology rules."""
     counts = {"horaemeta_default_cluster_node_count": nodes, "horaemeta_default_cluster_shard_total": nodes}
     members = with_defaults(MEMBERS, {"*": counts}, MEMBER_ROLES)
-    places = {"db%d" % number: {"ansible_host": "198.18.%d.%d" % divmod(number, 250)} for number in range(nodes)}
-    variables = with_defaults(places, {}, NODE_ROLES)
+    hosts = {"db%d" % number: {"ansible_host": "198.18.%d.%d" % divmod(number, 250)} for number in range(nodes)}
+    variables = with_defaults(hosts, {}, NODE_ROLES)
     with cProfile.Profile() as profile:
         built = build(members, variables)
         assert model_rules.findings(model_rules.TOPOLOGY, built.topology) == []
@@ -29,6 +29,6 @@ def calls(nodes: int) -> int:
 
 def test_the_cost_of_the_checks_grows_linearly_with_the_hosts() -> None:
     """No rule may compare every pair of hosts, or repeat for each host the work that is the same for all."""
-    few, many = calls(250), calls(1000)
-    assert many <= 4.2 * few, (few, many)
-    assert many <= 1000 * CALLS_PER_HOST, many
+    calls_for_250, calls_for_1000 = count_calls(250), count_calls(1000)
+    assert calls_for_1000 <= 4.2 * calls_for_250, (calls_for_250, calls_for_1000)
+    assert calls_for_1000 <= 1000 * CALLS_PER_HOST, calls_for_1000

@@ -55,12 +55,12 @@ mode = "NoMeta"
 """
 
 
-def told(text: str, daemon: str = "horaedb", **options: Any) -> dict[tuple[str, int], str]:
+def rules_by_location(text: str, daemon: str = "horaedb", **options: Any) -> dict[tuple[str, int], str]:
     return {(finding["path"], finding["line"]): finding["rule"] for finding in findings(daemon, text, "2.1.0", **options)}
 
 
 def test_invalid_keys_in_upstream_examples_are_found_with_their_lines() -> None:
-    assert told(SAMPLE) == {
+    assert rules_by_location(SAMPLE) == {
         ("server.deploy_mode", 3): "settings.unknown",
         ("runtime.background_thread_num", 6): "settings.unknown",
         ("analytic.write_group_worker_num", 9): "settings.unknown",
@@ -85,7 +85,7 @@ def test_a_message_names_the_file_and_the_line() -> None:
 
 def test_horaemeta_settings_and_environment_are_checked() -> None:
     text = 'http-port = 8080\ndefault-http-port = 8080\nflow-limiter = {limit = "x"}\n'
-    assert told(text, "horaemeta", environment={"LEASE_SEC": "x", "NODE_NAMES": "y"}) == {
+    assert rules_by_location(text, "horaemeta", environment={"LEASE_SEC": "x", "NODE_NAMES": "y"}) == {
         ("default-http-port", 2): "settings.unknown",
         ("flow-limiter.limit", 3): "settings.value",
         ("LEASE_SEC", 0): "environment.value",
@@ -95,11 +95,11 @@ def test_horaemeta_settings_and_environment_are_checked() -> None:
 
 def test_a_key_set_in_the_environment_may_be_missing_from_the_file() -> None:
     text = '[analytic.wal]\ntype = "Local"\n[cluster_deployment]\nmode = "WithMeta"\n'
-    assert [path for path, _line in told(text)] == [
+    assert [path for path, _line in rules_by_location(text)] == [
         "cluster_deployment.meta_client.cluster_name",
         "cluster_deployment.meta_client.meta_addr",
     ]
-    assert told(text, environment={"CLUSTER_NAME": "defaultCluster", "HORAEMETA_SERVER_ADDR": "http://192.0.2.1:2379"}) == {}
+    assert rules_by_location(text, environment={"CLUSTER_NAME": "defaultCluster", "HORAEMETA_SERVER_ADDR": "http://192.0.2.1:2379"}) == {}
 
 
 def test_an_empty_file_lacks_the_wal() -> None:
@@ -110,8 +110,8 @@ def test_an_empty_file_lacks_the_wal() -> None:
 
 def test_a_build_feature_allows_its_wal_type() -> None:
     text = '[analytic.wal]\ntype = "RocksDB"\n'
-    assert told(text) == {("analytic.wal.type", 2): "settings.value"}
-    assert told(text, features=["wal-rocksdb"]) == {}
+    assert rules_by_location(text) == {("analytic.wal.type", 2): "settings.value"}
+    assert rules_by_location(text, features=["wal-rocksdb"]) == {}
 
 
 @pytest.mark.parametrize("text", ["a = ", "[a\n", 'a = "canary\n', "a = 1\na = 2", "key_secret = canary"])
@@ -153,14 +153,14 @@ def test_line_of_finds_the_key_or_its_enclosing_table(path: tuple[Any, ...], lin
 
 def test_horaemeta_reads_keys_in_any_case() -> None:
     """An invalid value must not be reported as an unknown key, and the key's line must still be found."""
-    assert told("Http-Port = 99999\n[Log]\nLEVEL = 'WARN'\nFile = 1\n", "horaemeta") == {
+    assert rules_by_location("Http-Port = 99999\n[Log]\nLEVEL = 'WARN'\nFile = 1\n", "horaemeta") == {
         ("http-port", 1): "settings.value",
         ("log.file", 4): "settings.value",
     }
-    assert "settings.unknown" in told("[Analytic.wal]\ntype = 'Local'\n").values()
+    assert "settings.unknown" in rules_by_location("[Analytic.wal]\ntype = 'Local'\n").values()
 
 
 def test_only_horaedb_reads_a_file_with_a_byte_order_mark() -> None:
-    assert told("\ufeff[analytic.wal]\ntype = 'Local'\n") == {}
+    assert rules_by_location("\ufeff[analytic.wal]\ntype = 'Local'\n") == {}
     with pytest.raises(Unreadable, match="byte order mark"):
         findings("horaemeta", "\ufeffhttp-port = 8080\n", "2.1.0")

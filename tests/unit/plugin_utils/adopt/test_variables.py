@@ -80,9 +80,9 @@ etcd-start-timeout-ms = 30000
 """
 
 
-def made(daemon: str, text: str, show: bool = False, **found: Any) -> Any:
+def adopt(daemon: str, text: str, show_secrets: bool = False, **fields: Any) -> Any:
     base = {"config": "/etc/x.toml", "hostname": "host1", "text": text}
-    return adopted(daemon, InstalledDaemon(**{**base, **found}), "2.1.0", defaults(daemon), show)
+    return adopted(daemon, InstalledDaemon(**{**base, **fields}), "2.1.0", defaults(daemon), show_secrets)
 
 
 def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
@@ -92,7 +92,7 @@ def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
         "PATH": "/bin",
         "AWS_SECRET_ACCESS_KEY": "canary-env",
     }
-    adoption = made(
+    adoption = adopt(
         "horaedb",
         DB,
         environment=environment,
@@ -136,13 +136,13 @@ def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
 def test_the_password_of_a_proxy_is_a_secret() -> None:
     """The variable's name doesn't reveal that its URL contains a password."""
     proxy = {"HTTPS_PROXY": "http://bob:canary@proxy:3128", "HTTP_PROXY": "http://proxy:3128"}
-    adoption = made("horaedb", DB, environment=proxy, given=frozenset(proxy))
+    adoption = adopt("horaedb", DB, environment=proxy, given=frozenset(proxy))
     assert adoption.variables["horaedb_environment"] == {
         "HTTPS_PROXY": "{{ vault_horaedb_https_proxy }}",
         "HTTP_PROXY": "http://proxy:3128",
     }
     assert "canary" not in str(adoption)
-    assert made("horaedb", DB, True, environment=proxy, given=frozenset(proxy)).variables["horaedb_environment"] == proxy
+    assert adopt("horaedb", DB, True, environment=proxy, given=frozenset(proxy)).variables["horaedb_environment"] == proxy
 
 
 STORE = '[analytic.storage.object_store]\ntype = "Local"\ndata_dir = "/data/horaedb"\n'
@@ -159,19 +159,19 @@ WAL = '[analytic.wal]\ntype = "Local"\ndata_dir = "/data/horaedb"\n'
 )
 def test_an_unset_data_directory_keeps_the_daemon_default(text: str, store: tuple[str, str], wal: tuple[str, str]) -> None:
     """If the file names only the WAL's or the object store's directory, the other data is still in the daemon's default directory."""
-    variables = made("horaedb", text).variables
+    variables = adopt("horaedb", text).variables
     assert "horaedb_data_dir" not in variables
     for name, (kind, folder) in (("horaedb_object_store", store), ("horaedb_wal", wal)):
         assert variables[name] == {"type": kind, "data_dir": folder}
 
 
 def test_secrets_are_shown_on_request() -> None:
-    store = made("horaedb", DB, show=True).variables["horaedb_object_store"]
+    store = adopt("horaedb", DB, show_secrets=True).variables["horaedb_object_store"]
     assert (store["key_secret"], store["endpoint"]) == ("canary-secret", "https://user:canary-url@s3.example.com")
 
 
 def test_a_member_setup_becomes_variables() -> None:
-    adoption = made("horaemeta", META, environment={"HTTP_PORT": "9090"}, user="root")
+    adoption = adopt("horaemeta", META, environment={"HTTP_PORT": "9090"}, user="root")
     assert adoption.variables == {
         "horaemeta_address": "192.0.2.11",
         "horaemeta_client_port": 12379,
@@ -188,7 +188,7 @@ def test_a_member_setup_becomes_variables() -> None:
 
 def test_a_daemon_installed_by_the_collection_has_nothing_to_adopt() -> None:
     """The notes must not advise stopping the collection's own unit or setting variables that this unit sets."""
-    adoption = made("horaemeta", 'data-dir = "/srv/meta"\n', unit="horaemeta.service", environment={"HORAE_GENERATION": "0123456789ab"})
+    adoption = adopt("horaemeta", 'data-dir = "/srv/meta"\n', unit="horaemeta.service", environment={"HORAE_GENERATION": "0123456789ab"})
     assert "horaemeta_environment" not in adoption.variables
     assert any("there is nothing to adopt" in note for note in adoption.notes) and not any(
         "Stop and disable" in note for note in adoption.notes
@@ -196,7 +196,7 @@ def test_a_daemon_installed_by_the_collection_has_nothing_to_adopt() -> None:
 
 
 def test_upstream_defaults_that_differ_from_the_collection_become_variables() -> None:
-    adoption = made("horaemeta", "")
+    adoption = adopt("horaemeta", "")
     assert adoption.variables == {
         "horaemeta_node_name": "horaemeta-host1",
         "horaemeta_data_dir": "/tmp/horaemeta",
@@ -219,15 +219,15 @@ def test_adopting_a_generated_file_reproduces_the_same_file() -> None:
         ("horaedb", "db1", variables),
         ("horaemeta", "meta1", {"horaemeta_settings": {"lease-sec": 9, "log": {"level": "warn"}}}),
     ):
-        before = file_of(daemon, host, host_vars)
-        adoption = made(daemon, tomli_w.dumps(before))
-        assert file_of(daemon, host, adoption.variables) == before
+        before = render_config(daemon, host, host_vars)
+        adoption = adopt(daemon, tomli_w.dumps(before))
+        assert render_config(daemon, host, adoption.variables) == before
         assert tomllib.loads(tomli_w.dumps(before)) == before
-        side = {"nodes": {host: adoption.variables}} if daemon == "horaedb" else {"members": {host: adoption.variables}}
-        assert [finding.rule for finding in judged(**side) if finding.rule.startswith(("settings.", "environment."))] == []
+        group_changes = {"nodes": {host: adoption.variables}} if daemon == "horaedb" else {"members": {host: adoption.variables}}
+        assert [finding.rule for finding in judged(**group_changes) if finding.rule.startswith(("settings.", "environment."))] == []
 
 
-def file_of(daemon: str, host: str, variables: dict[str, Any]) -> dict[str, Any]:
+def render_config(daemon: str, host: str, variables: dict[str, Any]) -> dict[str, Any]:
     if daemon == "horaemeta":
         topology = Case("", {}, members={host: variables}).built().topology
         return horaemeta_config(topology, host, variables.get("horaemeta_settings"))
@@ -236,7 +236,7 @@ def file_of(daemon: str, host: str, variables: dict[str, Any]) -> dict[str, Any]
     return horaedb_config(topology, host, *(variables.get(name) for name in names))
 
 
-TOOLS = {
+FAKE_TOOLS = {
     "pgrep": 'cat "$STATE/pid" 2>/dev/null',
     "systemctl": 'case $1 in cat) cat "$STATE/$2" ;; show) cat "$STATE/pid" 2>/dev/null || echo 0 ;; esac',
     "hostname": "echo host1",
@@ -244,23 +244,23 @@ TOOLS = {
 
 
 @pytest.fixture
-def tools(tmp_path: pathlib.Path) -> dict[str, str]:
+def fake_tools(tmp_path: pathlib.Path) -> dict[str, str]:
     """An environment with fakes of pgrep and systemctl that read their results from files in STATE."""
     folder = tmp_path / "bin"
     folder.mkdir()
-    for name, text in TOOLS.items():
+    for name, text in FAKE_TOOLS.items():
         (folder / name).write_text("#!/bin/sh\n%s\n" % text)
         (folder / name).chmod(0o755)
     return {"PATH": "%s:%s" % (folder, os.environ["PATH"]), "STATE": str(tmp_path)}
 
 
 @pytest.fixture
-def process(tmp_path: pathlib.Path, tools: dict[str, str]) -> Iterator[None]:
+def process(tmp_path: pathlib.Path, fake_tools: dict[str, str]) -> Iterator[None]:
     """A process that looks like a data node started by hand."""
     (tmp_path / "by hand.toml").write_text(DB)
     (tmp_path / "program").write_text('echo $$ > "$STATE/pid"\nread never\n')
     program = ["sh", str(tmp_path / "program"), "--config", str(tmp_path / "by hand.toml")]
-    running = subprocess.Popen(program, stdin=subprocess.PIPE, env={**tools, "ETCD_ADDRS": "192.0.2.1:2379"}, start_new_session=True)
+    running = subprocess.Popen(program, stdin=subprocess.PIPE, env={**fake_tools, "ETCD_ADDRS": "192.0.2.1:2379"}, start_new_session=True)
     try:
         while not (tmp_path / "pid").exists() or not (tmp_path / "pid").read_text():
             os.sched_yield()
@@ -270,42 +270,42 @@ def process(tmp_path: pathlib.Path, tools: dict[str, str]) -> Iterator[None]:
         running.wait()
 
 
-def run(tools: dict[str, str], daemon: str = "horaedb", unit: str = "", config: str = "") -> InstalledDaemon:
+def inspect_daemon(fake_tools: dict[str, str], daemon: str = "horaedb", unit: str = "", config: str = "") -> InstalledDaemon:
     result = subprocess.run(
-        ["/bin/sh", "-c", script(daemon, unit, config)], env=tools, capture_output=True, text=True, timeout=30, check=False
+        ["/bin/sh", "-c", script(daemon, unit, config)], env=fake_tools, capture_output=True, text=True, timeout=30, check=False
     )
     return parse(result.stdout)
 
 
 @pytest.mark.usefixtures("process")
-def test_a_running_process_is_read(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
-    installed = run(tools)
+def test_a_running_process_is_read(fake_tools: dict[str, str], tmp_path: pathlib.Path) -> None:
+    installed = inspect_daemon(fake_tools)
     assert (installed.config, installed.text, installed.hostname) == (str(tmp_path / "by hand.toml"), DB, "host1")
     assert installed.environment["ETCD_ADDRS"] == "192.0.2.1:2379"
     assert installed.user and installed.command.startswith("sh /")
 
 
-def test_the_unit_of_a_stopped_daemon_is_read(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
+def test_the_unit_of_a_stopped_daemon_is_read(fake_tools: dict[str, str], tmp_path: pathlib.Path) -> None:
     (tmp_path / "meta.toml").write_text(META)
     (tmp_path / "more").write_text("# a comment\nHTTP_PORT='9090'\n")
     (tmp_path / "old.service").write_text(
         '[Service]\nUser=horae\nEnvironment="A=b c" LEASE_SEC=9\nEnvironmentFile=-%s\nLimitNOFILE=4096\n'
         "ExecStart=/usr/bin/horaemeta-server --config=%s\n" % (tmp_path / "more", tmp_path / "meta.toml")
     )
-    installed = run(tools, "horaemeta", unit="old.service")
+    installed = inspect_daemon(fake_tools, "horaemeta", unit="old.service")
     assert installed.text == META
     assert installed.environment == {"A": "b c", "LEASE_SEC": "9", "HTTP_PORT": "9090"} and installed.given == set(installed.environment)
     assert (installed.user, installed.limit_nofile, installed.unit) == ("horae", "4096", "old.service")
 
 
-def test_an_explicit_config_path_is_read_without_a_unit_or_process(tools: dict[str, str], tmp_path: pathlib.Path) -> None:
+def test_an_explicit_config_path_is_read_without_a_unit_or_process(fake_tools: dict[str, str], tmp_path: pathlib.Path) -> None:
     (tmp_path / "it's.toml").write_text("a = 1")
-    installed = run(tools, config=str(tmp_path / "it's.toml"))
+    installed = inspect_daemon(fake_tools, config=str(tmp_path / "it's.toml"))
     assert (installed.text, installed.unit, installed.environment) == ("a = 1", "", {})
 
 
-def test_a_missing_unit_gives_an_empty_result(tools: dict[str, str]) -> None:
-    installed = run(tools, unit="none.service")
+def test_a_missing_unit_gives_an_empty_result(fake_tools: dict[str, str]) -> None:
+    installed = inspect_daemon(fake_tools, unit="none.service")
     assert (installed.text, installed.config) == ("", "")
 
 

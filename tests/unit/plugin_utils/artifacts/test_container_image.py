@@ -22,11 +22,11 @@ def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
 
 
-def of(src: object, checksum: str | None = None) -> HostImage:
+def resolve_image(src: object, checksum: str | None = None) -> HostImage:
     return host_image({"engine": "podman", "src": src, "checksum": checksum}, lambda path: path, "amd64")
 
 
-def oci(path: Path, *tags: str) -> tuple[Path, list[str]]:
+def oci_archive(path: Path, *tags: str) -> tuple[Path, list[str]]:
     """Create an OCI archive, and return its path and the IDs of its images."""
     layout = Layout(path / "layout")
     manifests = [layout.image([layer(member("usr/bin/horaedb-server", tag.encode()))], tag) for tag in tags]
@@ -35,16 +35,18 @@ def oci(path: Path, *tags: str) -> tuple[Path, list[str]]:
 
 
 def test_an_image_in_a_registry_is_run_by_its_digest() -> None:
-    assert of("docker://registry.example.com:5000/h/horaedb-server:v2.1.0@" + DIGEST) == HostImage("registry.example.com:5000/h/horaedb-server@" + DIGEST)
+    assert resolve_image("docker://registry.example.com:5000/h/horaedb-server:v2.1.0@" + DIGEST) == HostImage(
+        "registry.example.com:5000/h/horaedb-server@" + DIGEST
+    )
 
 
 def test_a_tag_alone_is_refused_with_the_command_to_find_the_digest() -> None:
     with pytest.raises(Refused, match="has no digest.*skopeo inspect --format '{{.Digest}}' docker://apache/horaedb-server:v2.1.0"):
-        of("docker://apache/horaedb-server:v2.1.0")
+        resolve_image("docker://apache/horaedb-server:v2.1.0")
 
 
 @pytest.mark.parametrize(
-    ("name", "full"),
+    ("name", "expected"),
     [
         ("apache/horaedb-server", "docker.io/apache/horaedb-server"),
         ("tiny", "docker.io/library/tiny"),
@@ -52,37 +54,37 @@ def test_a_tag_alone_is_refused_with_the_command_to_find_the_digest() -> None:
         ("registry:5000/tiny", "registry:5000/tiny"),
     ],
 )
-def test_a_name_always_has_its_registry(name: str, full: str) -> None:
+def test_a_name_always_has_its_registry(name: str, expected: str) -> None:
     """Otherwise podman takes the registry from its configuration, which may differ between hosts."""
-    assert qualified(name) == full
+    assert qualified(name) == expected
 
 
 @pytest.mark.parametrize("src", ["build/horaedb-server", "https://example.com/horaedb-server", "", ["docker://a/b@" + DIGEST]])
 def test_a_source_that_is_not_an_image_is_refused(src: object) -> None:
     with pytest.raises(Refused, match="podman runs images, but .* isn't an image"):
-        of(src)
+        resolve_image(src)
 
 
 @pytest.mark.parametrize("src", ["https://me:canary@example.com/db?token=canary", ["https://me:canary@example.com/db", "/x"]])
 def test_a_refused_source_is_shown_without_its_password(src: object) -> None:
     with pytest.raises(Refused, match="but https://example.com/db.* isn't an image") as caught:
-        of(src)
+        resolve_image(src)
     assert "canary" not in str(caught.value)
 
 
 def test_a_checksum_besides_a_digest_is_refused() -> None:
     with pytest.raises(Refused, match="Remove the checksum"):
-        of("docker://apache/horaedb-server@" + DIGEST, DIGEST)
+        resolve_image("docker://apache/horaedb-server@" + DIGEST, DIGEST)
 
 
-@pytest.mark.parametrize(("transport", "make"), [("oci-archive", oci), ("docker-archive", docker_archive)])
-def test_an_image_from_an_archive_is_run_by_its_id(tmp_path: Path, transport: str, make: object) -> None:
-    path, (first, second) = make(tmp_path, "v1", "v2")  # type: ignore[operator]
-    assert of("%s:%s:v1" % (transport, path)) == HostImage(first, path)
-    assert of("%s:%s:v2" % (transport, path)) == HostImage(second, path)
+@pytest.mark.parametrize(("transport", "make_archive"), [("oci-archive", oci_archive), ("docker-archive", docker_archive)])
+def test_an_image_from_an_archive_is_run_by_its_id(tmp_path: Path, transport: str, make_archive: object) -> None:
+    path, (first, second) = make_archive(tmp_path, "v1", "v2")  # type: ignore[operator]
+    assert resolve_image("%s:%s:v1" % (transport, path)) == HostImage(first, path)
+    assert resolve_image("%s:%s:v2" % (transport, path)) == HostImage(second, path)
     for tag, words in ((":v3", "it has 0 images|none of its 2 images is v3"), ("", "it has 2 images|more than one of its 2 images")):
         with pytest.raises(Refused, match="is not the archive of one image: (%s)" % words):
-            of("%s:%s%s" % (transport, path, tag))
+            resolve_image("%s:%s%s" % (transport, path, tag))
 
 
 def test_a_multi_architecture_archive_gives_the_image_for_the_host(tmp_path: Path) -> None:
@@ -107,7 +109,7 @@ def test_an_attestation_entry_in_the_index_is_ignored(tmp_path: Path) -> None:
     layout.blob(digest_of(content)).write_bytes(content)
     (layout.path / "index.json").write_text(json.dumps({"manifests": [{"mediaType": INDEX, "digest": digest_of(content), "size": len(content)}]}))
     manifest = json.loads(layout.blob(entry["digest"]).read_text())
-    assert of("oci-archive:%s" % layout.archive(tmp_path / "oci.tar")).reference == manifest["config"]["digest"]
+    assert resolve_image("oci-archive:%s" % layout.archive(tmp_path / "oci.tar")).reference == manifest["config"]["digest"]
 
 
 @pytest.mark.parametrize("tag", ["v1", "v2"])
@@ -127,20 +129,20 @@ def test_docker_gets_a_loadable_archive_tagged_with_the_name_to_run(tmp_path: Pa
 
 
 def test_podman_gets_the_archive_itself(tmp_path: Path) -> None:
-    path, _ids = oci(tmp_path, "v1")
-    assert of("oci-archive:%s" % path).loadable() == path
+    path, _ids = oci_archive(tmp_path, "v1")
+    assert resolve_image("oci-archive:%s" % path).loadable() == path
 
 
 def test_the_image_id_comes_from_the_content_not_the_file_name(tmp_path: Path) -> None:
-    path, (real,) = docker_archive(tmp_path, "v1", lie=True)
-    assert of("docker-archive:%s" % path).reference == real
+    path, (image_id,) = docker_archive(tmp_path, "v1", lie=True)
+    assert resolve_image("docker-archive:%s" % path).reference == image_id
 
 
 def test_a_compressed_archive_is_read(tmp_path: Path) -> None:
-    path, (real,) = docker_archive(tmp_path, "v1")
+    path, (image_id,) = docker_archive(tmp_path, "v1")
     packed = tmp_path / "docker.tar.gz"
     packed.write_bytes(gzip.compress(path.read_bytes()))
-    assert of("docker-archive:%s" % packed).reference == real
+    assert resolve_image("docker-archive:%s" % packed).reference == image_id
 
 
 @pytest.mark.parametrize("content", [b"", b"no archive", gzip.compress(b"x" * 10000, mtime=0)[:50]], ids=["empty", "text", "cut off"])
@@ -148,19 +150,19 @@ def test_a_file_that_is_not_an_archive_is_refused(tmp_path: Path, content: bytes
     path = tmp_path / "broken.tar"
     path.write_bytes(content)
     with pytest.raises(Refused, match="is not the archive of one image"):
-        of("docker-archive:%s" % path)
+        resolve_image("docker-archive:%s" % path)
 
 
 def test_a_docker_archive_given_as_an_oci_archive_is_refused(tmp_path: Path) -> None:
     path, _ids = docker_archive(tmp_path, "v1")
     with pytest.raises(Refused, match="index.json is missing in it"):
-        of("oci-archive:%s" % path)
+        resolve_image("oci-archive:%s" % path)
 
 
 def test_an_archive_with_another_checksum_is_refused(tmp_path: Path) -> None:
     path, _ids = docker_archive(tmp_path, "v1")
     with pytest.raises(Refused, match="Correct the checksum"):
-        of("docker-archive:%s" % path, DIGEST)
+        resolve_image("docker-archive:%s" % path, DIGEST)
 
 
 def test_podman_is_installed_with_crun_and_unknown_engines_are_refused() -> None:

@@ -18,7 +18,7 @@ from tests.support.oci import Layout, folder, hard_link, layer, member, symlink
 
 PATH = "/usr/bin/horaedb-server"
 OLD, NEW = member("usr/bin/horaedb-server", b"old"), member("usr/bin/horaedb-server", b"new")
-GONE = member("usr/bin/.wh.horaedb-server")
+WHITEOUT = member("usr/bin/.wh.horaedb-server")
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def layout(tmp_path: pathlib.Path) -> Layout:
     return Layout(tmp_path / "layout")
 
 
-def program(layout: Layout, path: str = PATH, tag: str = "", digest: str = "", architecture: str = "amd64") -> bytes:
+def extract_program(layout: Layout, path: str = PATH, tag: str = "", digest: str = "", architecture: str = "amd64") -> bytes:
     out = io.BytesIO()
     extract(layers_of(Folder(layout.path), tag, digest, architecture), path, out.write)
     return out.getvalue()
@@ -39,16 +39,16 @@ def program(layout: Layout, path: str = PATH, tag: str = "", digest: str = "", a
         pytest.param([[member("./usr/bin/horaedb-server", b"dotted")]], b"dotted", id="names that start with a dot"),
         pytest.param([[member("/usr/bin/horaedb-server", b"absolute")]], b"absolute", id="absolute names"),
         pytest.param([[OLD], [NEW]], b"new", id="the upper layer wins"),
-        pytest.param([[OLD], [GONE], [NEW]], b"new", id="gone and there again"),
-        pytest.param([[OLD], [GONE, NEW]], b"new", id="a whiteout is about the layers below"),
-        pytest.param([[OLD], [NEW, GONE]], b"new", id="wherever it stands"),
-        pytest.param([[OLD], [NEW, member("usr/bin/.wh..wh..opq")]], b"new", id="an emptied folder"),
+        pytest.param([[OLD], [WHITEOUT], [NEW]], b"new", id="deleted and added again"),
+        pytest.param([[OLD], [WHITEOUT, NEW]], b"new", id="a whiteout affects only lower layers"),
+        pytest.param([[OLD], [NEW, WHITEOUT]], b"new", id="a whiteout after the file in the same layer"),
+        pytest.param([[OLD], [NEW, member("usr/bin/.wh..wh..opq")]], b"new", id="added to an opaque folder"),
         pytest.param([[OLD, NEW]], b"new", id="twice in one layer"),
         pytest.param([[member("opt/db", b"real"), hard_link("usr/bin/horaedb-server", "opt/db")]], b"real", id="a hard link"),
         pytest.param(
             [[member("opt/db", b"real")], [hard_link("usr/bin/horaedb-server", "opt/db"), member("opt/.wh.db")]],
             b"real",
-            id="its first name is gone",
+            id="a hard link whose target is deleted",
         ),
         pytest.param([[member("opt/db", b"real"), symlink("usr/bin/horaedb-server", "../../opt/db")]], b"real", id="a relative link"),
         pytest.param([[member("opt/db", b"real"), symlink("usr/bin/horaedb-server", "/opt/db")]], b"real", id="an absolute link"),
@@ -58,86 +58,86 @@ def program(layout: Layout, path: str = PATH, tag: str = "", digest: str = "", a
 )
 def test_extraction_respects_layer_order_whiteouts_and_links(layout: Layout, layers: Any, content: bytes) -> None:
     layout.image([layer(*members, compress=number % 2 == 0) for number, members in enumerate(layers)])
-    assert program(layout) == content
+    assert extract_program(layout) == content
 
 
 @pytest.mark.parametrize(
-    ("layers", "words"),
+    ("layers", "message"),
     [
         pytest.param([[]], "there is no /usr/bin/horaedb-server in it", id="empty"),
-        pytest.param([[OLD], [GONE]], "there is no /usr/bin/horaedb-server in it", id="gone"),
-        pytest.param([[folder("usr"), OLD], [member(".wh.usr")]], "there is no", id="its folder is gone"),
-        pytest.param([[OLD], [member("usr/bin/.wh..wh..opq")]], "there is no", id="its folder is emptied"),
+        pytest.param([[OLD], [WHITEOUT]], "there is no /usr/bin/horaedb-server in it", id="deleted"),
+        pytest.param([[folder("usr"), OLD], [member(".wh.usr")]], "there is no", id="parent folder deleted"),
+        pytest.param([[OLD], [member("usr/bin/.wh..wh..opq")]], "there is no", id="opaque parent folder"),
         pytest.param([[OLD], [member("usr", b"a file")]], "there is no", id="a file instead of its folder"),
-        pytest.param([[member("opt/horaedb-server", b"x")]], "there is /opt/horaedb-server", id="elsewhere"),
+        pytest.param([[member("opt/horaedb-server", b"x")]], "there is /opt/horaedb-server", id="in another folder"),
         pytest.param([[folder("usr/bin/horaedb-server")]], "is not a file", id="a folder"),
-        pytest.param([[symlink("usr/bin/horaedb-server", "horaedb-server")]], "loop of links", id="a circle"),
-        pytest.param([[symlink("usr/bin/horaedb-server", "/nowhere")]], "there is no", id="a link to nothing"),
+        pytest.param([[symlink("usr/bin/horaedb-server", "horaedb-server")]], "loop of links", id="a symlink loop"),
+        pytest.param([[symlink("usr/bin/horaedb-server", "/nowhere")]], "there is no", id="a dangling symlink"),
         pytest.param([[symlink("usr/bin/horaedb-server", "../../../../etc/passwd")]], "there is no", id="a link out of the image"),
         pytest.param([[member("usr/bin/horaedb-server", b"x", mode=0o644)]], r"can't be executed \(mode 0644\)", id="not executable"),
     ],
 )
-def test_a_missing_or_unusable_program_is_refused(layout: Layout, layers: Any, words: str) -> None:
+def test_a_missing_or_unusable_program_is_refused(layout: Layout, layers: Any, message: str) -> None:
     layout.image([layer(*members) for members in layers])
-    with pytest.raises(Refused, match=words):
-        program(layout)
+    with pytest.raises(Refused, match=message):
+        extract_program(layout)
 
 
 def test_the_image_for_the_host_architecture_is_chosen(layout: Layout) -> None:
     digest = layout.index({"amd64": [layer(OLD)], "arm64": [layer(NEW)]})
-    assert (program(layout), program(layout, architecture="arm64")) == (b"old", b"new")
-    assert program(layout, digest=digest, architecture="arm64") == b"new"
+    assert (extract_program(layout), extract_program(layout, architecture="arm64")) == (b"old", b"new")
+    assert extract_program(layout, digest=digest, architecture="arm64") == b"new"
     with pytest.raises(Refused, match="linux/s390x.*linux/amd64, linux/arm64"):
-        program(layout, architecture="s390x")
+        extract_program(layout, architecture="s390x")
 
 
 def test_an_image_for_another_architecture_is_refused(layout: Layout) -> None:
     layout.image([layer(OLD)], architecture="arm64")
     with pytest.raises(Refused, match="built for arm64 instead of amd64"):
-        program(layout)
+        extract_program(layout)
 
 
 def test_one_of_several_images_is_chosen_by_tag_or_digest(layout: Layout) -> None:
     first, second = layout.image([layer(OLD)], "v1"), layout.image([layer(NEW)], "example.com/db:v2")
-    assert (program(layout, tag="v1"), program(layout, tag="v2")) == (b"old", b"new")
-    assert (program(layout, digest=first), program(layout, digest=second)) == (b"old", b"new")
-    for words, choice in (("more than one of its 2 images may be meant", {}), ("none of its 2 images is v3", {"tag": "v3"})):
-        with pytest.raises(Refused, match=words):
-            program(layout, **choice)
+    assert (extract_program(layout, tag="v1"), extract_program(layout, tag="v2")) == (b"old", b"new")
+    assert (extract_program(layout, digest=first), extract_program(layout, digest=second)) == (b"old", b"new")
+    for message, choice in (("more than one of its 2 images may be meant", {}), ("none of its 2 images is v3", {"tag": "v3"})):
+        with pytest.raises(Refused, match=message):
+            extract_program(layout, **choice)
     with pytest.raises(Refused, match="instead of sha256:"):
-        program(layout, digest="sha256:" + "0" * 64)
+        extract_program(layout, digest="sha256:" + "0" * 64)
 
 
 def test_an_image_in_an_index_is_found_by_its_own_digest(layout: Layout) -> None:
     layout.index({"amd64": [layer(OLD)], "arm64": [layer(NEW)]})
     index = json.loads(layout.blob(layout.top[0]["digest"]).read_text())
-    assert program(layout, digest=index["manifests"][0]["digest"]) == b"old"
+    assert extract_program(layout, digest=index["manifests"][0]["digest"]) == b"old"
 
 
 @pytest.mark.parametrize("damage", ["truncated", "changed", "missing"])
-@pytest.mark.parametrize("which", ["manifest", "config", "layer"])
-def test_a_damaged_or_missing_blob_is_refused(layout: Layout, damage: str, which: str) -> None:
+@pytest.mark.parametrize("blob_kind", ["manifest", "config", "layer"])
+def test_a_damaged_or_missing_blob_is_refused(layout: Layout, damage: str, blob_kind: str) -> None:
     """Every part of an image must be verified against its digest."""
     # A second layer, so that the damaged one isn't the one with the program.
     digest = layout.image([layer(member("etc/x", b"x" * 5000)), layer(OLD)])
     manifest = json.loads(layout.blob(digest).read_text())
-    blob = layout.blob({"manifest": digest, "config": manifest["config"]["digest"], "layer": manifest["layers"][0]["digest"]}[which])
+    blob = layout.blob({"manifest": digest, "config": manifest["config"]["digest"], "layer": manifest["layers"][0]["digest"]}[blob_kind])
     content = blob.read_bytes()
     if damage == "missing":
         blob.unlink()
     else:
         blob.write_bytes(content[:-9] if damage == "truncated" else content[:-9] + b"x" * 9)
-    words = {
+    message = {
         "truncated": r"is damaged: %d of %d bytes are there" % (len(content) - 9, len(content)),
         "changed": "its content has sha256",
         "missing": "is missing in it",
     }
-    with pytest.raises(Refused, match=words[damage]):
-        program(layout)
+    with pytest.raises(Refused, match=message[damage]):
+        extract_program(layout)
 
 
 @pytest.mark.parametrize(
-    ("content", "words"),
+    ("content", "message"),
     [
         (b"\x28\xb5\x2f\xfd rest", "zstd, which this Python can't read"),
         (b"no tar" * 200, "can't be unpacked"),
@@ -145,12 +145,12 @@ def test_a_damaged_or_missing_blob_is_refused(layout: Layout, damage: str, which
     ],
 )
 def test_an_unreadable_layer_with_a_correct_digest_is_refused(
-    layout: Layout, content: bytes, words: str, monkeypatch: pytest.MonkeyPatch
+    layout: Layout, content: bytes, message: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(oci.gzip, "decompress", lambda given: given)
+    monkeypatch.setattr(oci.gzip, "decompress", lambda content: content)
     layout.image([content])
-    with pytest.raises(Refused, match=words):
-        program(layout)
+    with pytest.raises(Refused, match=message):
+        extract_program(layout)
 
 
 @pytest.mark.parametrize(
@@ -159,7 +159,7 @@ def test_an_unreadable_layer_with_a_correct_digest_is_refused(
 def test_an_invalid_index_is_refused(layout: Layout, text: str) -> None:
     (layout.path / "index.json").write_text(text)
     with pytest.raises(Refused, match="not JSON|isn't one|names a blob|none of its 0"):
-        program(layout)
+        extract_program(layout)
 
 
 def test_an_oci_archive_is_read_unless_it_is_truncated(layout: Layout, tmp_path: pathlib.Path) -> None:
@@ -173,7 +173,7 @@ def test_an_oci_archive_is_read_unless_it_is_truncated(layout: Layout, tmp_path:
         extract(layers_of(files, "", "", "amd64"), PATH, out.write)
 
 
-def saved(path: pathlib.Path, diff_id: str, architecture: str = "amd64") -> pathlib.Path:
+def write_docker_save_archive(path: pathlib.Path, diff_id: str, architecture: str = "amd64") -> pathlib.Path:
     """Write an archive in the old format of `docker save`. The second layer is a link to the first."""
     config = {"architecture": architecture, "rootfs": {"diff_ids": [diff_id, diff_id]}}
     content = layer(OLD, compress=False)
@@ -189,7 +189,7 @@ def saved(path: pathlib.Path, diff_id: str, architecture: str = "amd64") -> path
 
 def test_a_docker_save_archive_is_read_and_verified(tmp_path: pathlib.Path) -> None:
     correct_id = oci.digest_of(layer(OLD, compress=False))
-    for tag, digest, diff_id, architecture, words in (
+    for tag, digest, diff_id, architecture, message in (
         ("", "", correct_id, "amd64", ""),
         ("v1", "", correct_id, "amd64", ""),
         ("v2", "", correct_id, "amd64", "0 of its 1 images match. It contains: example.com/db:v1"),
@@ -198,9 +198,9 @@ def test_a_docker_save_archive_is_read_and_verified(tmp_path: pathlib.Path) -> N
         ("", "", correct_id, "arm64", "built for arm64"),
     ):
         out = io.BytesIO()
-        with archive_files(saved(tmp_path / "image.tar", diff_id, architecture)) as files:
-            if words:
-                with pytest.raises(Refused, match=words):
+        with archive_files(write_docker_save_archive(tmp_path / "image.tar", diff_id, architecture)) as files:
+            if message:
+                with pytest.raises(Refused, match=message):
                     extract(layers_of(files, tag, digest, "amd64"), PATH, out.write)
             else:
                 extract(layers_of(files, tag, digest, "amd64"), PATH, out.write)

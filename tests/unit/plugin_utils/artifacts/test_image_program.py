@@ -29,42 +29,42 @@ from tests.support.oci import Layout, layer, member
 PATH = "/usr/bin/horaedb-server"
 CONTENT = b"a program"
 SHA256 = hashlib.sha256(CONTENT).hexdigest()
-TAG = "docker://registry.example.com:5000/db:v1"
+TAGGED_IMAGE = "docker://registry.example.com:5000/db:v1"
 
 
-class Client:
-    """A fake skopeo. `layout` is the registry's content. If `said` is set, every call fails with that message."""
+class FakeSkopeo:
+    """A fake skopeo. `layout` is the registry's content. If `error_output` is set, every call fails with that message."""
 
     def __init__(self, layout: Layout) -> None:
         self.layout = layout
-        self.said = ""
+        self.error_output = ""
         self.calls: list[list[str]] = []
         self.authfiles: list[tuple[int, Any]] = []
 
     def __call__(self, command: Sequence[str], **options: Any) -> subprocess.CompletedProcess[bytes]:
         assert options["timeout"] and options["stdin"] == subprocess.DEVNULL
         self.calls.append(list(command[1:]))
-        self._login(command)
-        if self.said:
-            return subprocess.CompletedProcess(command, 1, b"", self.said.encode())
+        self._record_authfile(command)
+        if self.error_output:
+            return subprocess.CompletedProcess(command, 1, b"", self.error_output.encode())
         if "inspect" in command:
             return subprocess.CompletedProcess(command, 0, self.layout.blob(self.layout.top[0]["digest"]).read_bytes(), b"")
         time.sleep(0.02)
         shutil.copytree(self.layout.path, command[-1].removeprefix("oci:"))
         return subprocess.CompletedProcess(command, 0, b"", b"")
 
-    def _login(self, command: Sequence[str]) -> None:
+    def _record_authfile(self, command: Sequence[str]) -> None:
         for option, value in zip(command, command[1:], strict=False):
             if option in ("--authfile", "--src-authfile"):
                 mode = stat.S_IMODE(os.stat(value).st_mode)
                 self.authfiles.append((mode, json.loads(pathlib.Path(value).read_text())))
 
-    def verbs(self) -> list[str]:
+    def subcommands(self) -> list[str]:
         return [call[2] for call in self.calls]
 
 
 @pytest.fixture(autouse=True)
-def on_path(monkeypatch: pytest.MonkeyPatch) -> None:
+def skopeo_on_path(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(skopeo.shutil, "which", lambda name: "/usr/bin/" + name)
 
 
@@ -76,8 +76,8 @@ def layout(tmp_path: pathlib.Path) -> Layout:
 
 
 @pytest.fixture
-def client(layout: Layout) -> Client:
-    return Client(layout)
+def client(layout: Layout) -> FakeSkopeo:
+    return FakeSkopeo(layout)
 
 
 @pytest.fixture
@@ -86,63 +86,64 @@ def cache(tmp_path: pathlib.Path) -> pathlib.Path:
 
 
 def image(
-    client: Any, cache: pathlib.Path, text: str = TAG, expected: str | None = None, run: str = "one", registry: Registry | None = None
+    client: Any, cache: pathlib.Path, text: str = TAGGED_IMAGE, expected: str | None = None, run: str = "one", registry: Registry | None = None
 ) -> ImageProgram:
     reference = image_reference(text)
     assert reference
     return ImageProgram(reference, PATH, expected, cache, Skopeo(registry or Registry(), "amd64", client), run)
 
 
-def test_a_tag_is_resolved_and_pulled_once_per_run(client: Client, cache: pathlib.Path) -> None:
+def test_a_tag_is_resolved_and_pulled_once_per_run(client: FakeSkopeo, cache: pathlib.Path) -> None:
     """All hosts of a run must get the same image, even if the tag moves during the run."""
     digest = client.layout.top[0]["digest"]
     for _host in range(3):
         source = image(client, cache)
         assert source.sha256() == SHA256
         assert source.local().read_bytes() == CONTENT
-    assert client.verbs() == ["inspect", "copy"]
-    assert client.calls[1][-2] == "docker://registry.example.com:5000/db@" + digest, "what is pulled is what was asked for"
+    assert client.subcommands() == ["inspect", "copy"]
+    assert client.calls[1][-2] == "docker://registry.example.com:5000/db@" + digest, "the pull uses the inspected digest"
     [remark] = source.remarks()
-    assert "is a tag" in remark and "write %s@%s." % (TAG, digest) in remark
+    assert "is a tag" in remark and "write %s@%s." % (TAGGED_IMAGE, digest) in remark
     assert image(client, cache, run="two").sha256() == SHA256
-    assert client.verbs() == ["inspect", "copy", "inspect"], "the same image isn't pulled again"
+    assert client.subcommands() == ["inspect", "copy", "inspect"], "the same image isn't pulled again"
 
 
-def test_with_a_digest_a_second_run_does_not_contact_the_registry(client: Client, cache: pathlib.Path) -> None:
-    text = TAG + "@" + client.layout.top[0]["digest"]
+def test_with_a_digest_a_second_run_does_not_contact_the_registry(client: FakeSkopeo, cache: pathlib.Path) -> None:
+    text = TAGGED_IMAGE + "@" + client.layout.top[0]["digest"]
     assert image(client, cache, text).local().read_bytes() == CONTENT
-    client.said = "down"
+    client.error_output = "down"
     assert image(client, cache, text, run="two").sha256() == SHA256
     assert image(client, cache, text, run="two").local().read_bytes() == CONTENT
-    assert image(client, cache, text).remarks() == [] and client.verbs() == ["copy"]
+    assert image(client, cache, text).remarks() == [] and client.subcommands() == ["copy"]
 
 
-def test_concurrent_hosts_share_one_pull(client: Client, cache: pathlib.Path) -> None:
+def test_concurrent_hosts_share_one_pull(client: FakeSkopeo, cache: pathlib.Path) -> None:
     contents: list[bytes] = []
     threads = [threading.Thread(target=lambda: contents.append(image(client, cache).local().read_bytes())) for _ in range(5)]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join(20)
-    assert contents == [CONTENT] * 5 and client.verbs() == ["inspect", "copy"]
+    assert contents == [CONTENT] * 5 and client.subcommands() == ["inspect", "copy"]
 
 
-def test_a_checksum_is_returned_without_a_pull_and_verified_on_pull(client: Client, cache: pathlib.Path) -> None:
+def test_a_checksum_is_returned_without_a_pull_and_verified_on_pull(client: FakeSkopeo, cache: pathlib.Path) -> None:
     assert image(client, cache, expected=SHA256).sha256() == SHA256 and client.calls == []
-    with pytest.raises(Refused, match="sha256:%s.*%s.*%s.*sha256:%s" % ("0" * 64, PATH, TAG, SHA256)):
+    with pytest.raises(Refused, match="sha256:%s.*%s.*%s.*sha256:%s" % ("0" * 64, PATH, TAGGED_IMAGE, SHA256)):
         image(client, cache, expected="0" * 64).local()
     with pytest.raises(Refused, match="Correct the checksum"):
         image(client, cache, expected="0" * 64).local()
 
 
-def test_a_corrupt_or_deleted_cache_file_is_pulled_again(client: Client, cache: pathlib.Path) -> None:
+def test_a_corrupt_or_deleted_cache_file_is_pulled_again(client: FakeSkopeo, cache: pathlib.Path) -> None:
     image(client, cache).local().write_bytes(b"spoilt")
     assert image(client, cache).local().read_bytes() == CONTENT
     image(client, cache).local().unlink()
     assert image(client, cache).local().read_bytes() == CONTENT
+    assert client.subcommands().count("copy") == 3
 
 
-def test_a_partial_pull_of_a_killed_run_is_cleaned_up(client: Client, cache: pathlib.Path) -> None:
+def test_a_partial_pull_of_a_killed_run_is_cleaned_up(client: FakeSkopeo, cache: pathlib.Path) -> None:
     note = image(client, cache)._note()
     (note.with_suffix(".part") / "blobs").mkdir(parents=True)
     assert image(client, cache).local().read_bytes() == CONTENT
@@ -150,28 +151,28 @@ def test_a_partial_pull_of_a_killed_run_is_cleaned_up(client: Client, cache: pat
 
 
 @pytest.mark.parametrize("damage", [lambda blob: blob.write_bytes(blob.read_bytes()[:-5]), lambda blob: blob.unlink()])
-def test_a_damaged_image_leaves_nothing_in_the_cache(client: Client, cache: pathlib.Path, damage: Any) -> None:
+def test_a_damaged_image_leaves_nothing_in_the_cache(client: FakeSkopeo, cache: pathlib.Path, damage: Any) -> None:
     """Otherwise the next run could find an incomplete program."""
     manifest = json.loads(client.layout.blob(client.layout.top[0]["digest"]).read_text())
     damage(client.layout.blob(manifest["layers"][0]["digest"]))
-    with pytest.raises(Refused, match=r"^%s: (layer )?sha256:\w+ is (damaged|missing)" % TAG):
+    with pytest.raises(Refused, match=r"^%s: (layer )?sha256:\w+ is (damaged|missing)" % TAGGED_IMAGE):
         image(client, cache).local()
     assert [path.name for path in (cache / "artifacts").iterdir()] == []
     assert not [path for path in (cache / "images").iterdir() if path.suffix != ".lock"]
 
 
 @pytest.mark.parametrize("pinned", [False, True])
-def test_a_registry_outage_is_reported_and_a_later_pull_works(client: Client, cache: pathlib.Path, pinned: bool) -> None:
-    client.said = (
+def test_a_registry_outage_is_reported_and_a_later_pull_works(client: FakeSkopeo, cache: pathlib.Path, pinned: bool) -> None:
+    client.error_output = (
         'time="x" level=fatal msg="Get \\"https://registry.example.com/v2/\\": dial tcp 192.0.2.1:443: connect: connection refused"'
     )
-    with pytest.raises(Refused, match="^%s.*: nothing listens there .*connection refused" % TAG):
-        image(client, cache, TAG + "@sha256:" + "1" * 64 if pinned else TAG).local()
-    client.said = ""
+    with pytest.raises(Refused, match="^%s.*: nothing listens there .*connection refused" % TAGGED_IMAGE):
+        image(client, cache, TAGGED_IMAGE + "@sha256:" + "1" * 64 if pinned else TAGGED_IMAGE).local()
+    client.error_output = ""
     assert image(client, cache).local().read_bytes() == CONTENT
 
 
-def test_only_skopeo_sees_the_registry_login(client: Client, cache: pathlib.Path) -> None:
+def test_only_skopeo_sees_the_registry_login(client: FakeSkopeo, cache: pathlib.Path) -> None:
     """The password must not appear on a command line, in a repr, or in a file that others can read or that outlives the call."""
     source = image(client, cache, registry=Registry("me", "canary"))
     source.local()
@@ -180,16 +181,16 @@ def test_only_skopeo_sees_the_registry_login(client: Client, cache: pathlib.Path
     assert "canary" not in json.dumps(client.calls) + repr(source)
     for call in client.calls:
         assert not pathlib.Path(next(word for word in call if word.endswith("auth.json"))).exists()
-    client.said = "unauthorized: authentication required"
+    client.error_output = "unauthorized: authentication required"
     with pytest.raises(Refused, match="it requires a login: set horaedb_cluster_registry_username") as caught:
         image(client, cache, "docker://registry.example.com:5000/other:v1", registry=Registry("me", "canary")).local()
     assert "canary" not in str(caught.value)
 
 
-def test_skopeo_gets_the_platform_and_tls_options(client: Client, cache: pathlib.Path) -> None:
+def test_skopeo_gets_the_platform_and_tls_options(client: FakeSkopeo, cache: pathlib.Path) -> None:
     image(client, cache, registry=Registry(tls_verify=False)).local()
     inspect_call, copy_call = client.calls
-    assert inspect_call == ["--override-os=linux", "--override-arch=amd64", "inspect", "--raw", "--tls-verify=false", TAG]
+    assert inspect_call == ["--override-os=linux", "--override-arch=amd64", "inspect", "--raw", "--tls-verify=false", TAGGED_IMAGE]
     assert copy_call[:6] == [
         "--override-os=linux",
         "--override-arch=amd64",
@@ -199,11 +200,11 @@ def test_skopeo_gets_the_platform_and_tls_options(client: Client, cache: pathlib
         "--src-tls-verify=false",
     ]
     client.calls.clear()
-    image(client, cache, TAG + "2").local()
+    image(client, cache, TAGGED_IMAGE + "2").local()
     assert "--tls-verify=true" in client.calls[0] and client.authfiles == []
 
 
-def test_a_missing_skopeo_gets_an_installation_hint(client: Client, cache: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_skopeo_gets_an_installation_hint(client: FakeSkopeo, cache: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(skopeo.shutil, "which", lambda _name: None)
     with pytest.raises(Refused, match="apt-get install skopeo.*oci-archive:/path"):
         image(client, cache).local()
@@ -218,7 +219,7 @@ def test_a_registry_timeout_is_reported(cache: pathlib.Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("said", "words"),
+    ("error_output", "words"),
     [
         ('level=fatal msg="reading manifest v9 in r/db: manifest unknown: manifest unknown"', "it has no such tag or digest ("),
         ('level=fatal msg="a: name unknown: repository name not known to registry"', "it has no such image ("),
@@ -229,8 +230,8 @@ def test_a_registry_timeout_is_reported(cache: pathlib.Path) -> None:
         ("", "skopeo printed nothing"),
     ],
 )
-def test_skopeo_errors_are_explained(said: str, words: str) -> None:
-    assert words in meaning(said)
+def test_skopeo_errors_are_explained(error_output: str, words: str) -> None:
+    assert words in meaning(error_output)
 
 
 @pytest.mark.parametrize(
@@ -247,7 +248,7 @@ def test_the_registry_host_is_derived_from_the_image_name(text: str, host: str) 
     assert reference and host_of(reference) == host
 
 
-def named(src: Any, **more: Any) -> Any:
+def program_source(src: Any, **more: Any) -> Any:
     binary = {"name": "horaedb-server", "src": src, **more}
     return source_of(binary, lambda name: str(pathlib.Path(name).absolute()), fetching_of(FETCHING))
 
@@ -259,23 +260,23 @@ def test_an_archive_needs_neither_a_network_nor_skopeo(layout: Layout, tmp_path:
     layout.archive(tmp_path / "db.tar")
     digest = layout.top[0]["digest"]
     for src in ("oci-archive:db.tar", "oci-archive:%s/db.tar@%s" % (tmp_path, digest)):
-        source = named(src)
+        source = program_source(src)
         assert source.local().read_bytes() == CONTENT and source.sha256() == SHA256 and source.remarks() == []
     with pytest.raises(Refused, match="instead of sha256:"):
-        named("oci-archive:db.tar@sha256:" + "0" * 64).sha256()
+        program_source("oci-archive:db.tar@sha256:" + "0" * 64).sha256()
     with pytest.raises(Refused, match="there is no /opt/db in it"):
-        named("oci-archive:db.tar", image_path="/opt/db").sha256()
-    assert named("oci-archive:db.tar", checksum="sha256:" + SHA256).local().read_bytes() == CONTENT
+        program_source("oci-archive:db.tar", image_path="/opt/db").sha256()
+    assert program_source("oci-archive:db.tar", checksum="sha256:" + SHA256).local().read_bytes() == CONTENT
 
 
 def test_a_changed_archive_is_read_again(layout: Layout, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "xdg"))
     path = layout.archive(tmp_path / "db.tar")
-    assert named("oci-archive:%s" % path).local().read_bytes() == CONTENT
+    assert program_source("oci-archive:%s" % path).local().read_bytes() == CONTENT
     other = Layout(tmp_path / "other")
     other.image([layer(member(PATH, b"another"))])
     other.archive(path)
-    assert named("oci-archive:%s" % path).local().read_bytes() == b"another"
+    assert program_source("oci-archive:%s" % path).local().read_bytes() == b"another"
 
 
 def test_fetch_switches_accept_boolean_strings_and_refuse_other_values() -> None:

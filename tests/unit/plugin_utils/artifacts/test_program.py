@@ -21,29 +21,29 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.program 
 META, DB = ELF + b"..DEFAULT_CLUSTER_NODE_COUNT..", ELF + b"..HORAEDB_SERVER_ADDR.."
 
 
-def tar() -> bytes:
+def tar_archive() -> bytes:
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         archive.addfile(tarfile.TarInfo("horaedb-server"))
     return buffer.getvalue()
 
 
-def elf(architecture: int) -> bytes:
+def elf_header(architecture: int) -> bytes:
     return ELF + bytes(14) + architecture.to_bytes(2, "little")
 
 
-def file(folder: pathlib.Path, content: bytes) -> pathlib.Path:
+def write_program(folder: pathlib.Path, content: bytes) -> pathlib.Path:
     path = folder / "server"
     path.write_bytes(content)
     return path
 
 
 @pytest.mark.parametrize(
-    ("content", "what"),
+    ("content", "description"),
     [
         (b"", "an empty file"),
-        (gzip.compress(tar(), mtime=0), "a gzip archive"),
-        (tar(), "a tar archive"),
+        (gzip.compress(tar_archive(), mtime=0), "a gzip archive"),
+        (tar_archive(), "a tar archive"),
         (b"PK\x03\x04...", "a zip archive"),
         (b"\n<!DOCTYPE html>\n<html><body>Sign in</body></html>", "an HTML page"),
         (b"<HTML>", "an HTML page"),
@@ -54,8 +54,8 @@ def file(folder: pathlib.Path, content: bytes) -> pathlib.Path:
         (b"#!/usr/bin/python3\nPK\x03\x04", ""),
     ],
 )
-def test_a_file_that_is_not_a_program_is_described_by_type(tmp_path: pathlib.Path, content: bytes, what: str) -> None:
-    assert no_program(file(tmp_path, content)) == what
+def test_a_file_that_is_not_a_program_is_described_by_type(tmp_path: pathlib.Path, content: bytes, description: str) -> None:
+    assert no_program(write_program(tmp_path, content)) == description
 
 
 def test_the_python_binary_is_accepted_and_bin_true_is_too_small() -> None:
@@ -64,7 +64,7 @@ def test_the_python_binary_is_accepted_and_bin_true_is_too_small() -> None:
 
 
 @pytest.mark.parametrize(
-    ("content", "daemon", "other"),
+    ("content", "daemon", "expected"),
     [
         (META, "horaemeta", ""),
         (DB, "horaedb", ""),
@@ -77,33 +77,33 @@ def test_the_python_binary_is_accepted_and_bin_true_is_too_small() -> None:
         (b"", "horaedb", ""),
     ],
 )
-def test_the_program_of_the_other_daemon_is_recognized(tmp_path: pathlib.Path, content: bytes, daemon: str, other: str) -> None:
-    assert other_daemon(file(tmp_path, content), daemon) == other
+def test_the_program_of_the_other_daemon_is_recognized(tmp_path: pathlib.Path, content: bytes, daemon: str, expected: str) -> None:
+    assert other_daemon(write_program(tmp_path, content), daemon) == expected
 
 
 @pytest.mark.parametrize(
-    ("content", "machine", "built"),
+    ("content", "machine", "expected"),
     [
-        (elf(62), "x86_64", ""),
-        (elf(62), "aarch64", "x86_64"),
-        (elf(183), "x86_64", "aarch64"),
+        (elf_header(62), "x86_64", ""),
+        (elf_header(62), "aarch64", "x86_64"),
+        (elf_header(183), "x86_64", "aarch64"),
         # A 64-bit kernel runs 32-bit programs, and an unknown machine name allows no conclusion.
-        (elf(3), "x86_64", ""),
-        (elf(62), "i686", ""),
-        (elf(62), "", ""),
+        (elf_header(3), "x86_64", ""),
+        (elf_header(62), "i686", ""),
+        (elf_header(62), "", ""),
         (b"#!/usr/bin/python3", "aarch64", ""),
         (ELF, "aarch64", ""),
     ],
 )
-def test_a_program_for_another_architecture_is_recognized(tmp_path: pathlib.Path, content: bytes, machine: str, built: str) -> None:
-    assert foreign_architecture(file(tmp_path, content), machine) == built
+def test_a_program_for_another_architecture_is_recognized(tmp_path: pathlib.Path, content: bytes, machine: str, expected: str) -> None:
+    assert foreign_architecture(write_program(tmp_path, content), machine) == expected
 
 
 def test_a_local_program_matches_the_local_architecture() -> None:
     assert foreign_architecture(pathlib.Path(sys.executable), os.uname().machine) == ""
 
 
-def needs(*versions: str) -> bytes:
+def elf_requiring(*versions: str) -> bytes:
     """Build an ELF program with two sections: the version names, and the table of required versions."""
     names = b"\0".join([b"libc.so.6", *(version.encode() for version in versions), b""])
     head = ELF + b"\x02\x01" + bytes(34) + (64).to_bytes(8, "little") + bytes(10) + (64).to_bytes(2, "little") + (2).to_bytes(2, "little") + bytes(2)
@@ -117,16 +117,16 @@ def needs(*versions: str) -> bytes:
 @pytest.mark.parametrize(
     ("content", "version"),
     [
-        (needs("GLIBC_2.4", "GLIBC_2.34", "GLIBC_2.17", "GLIBC_PRIVATE", "GCC_3.0"), (2, 34)),
-        (needs("GCC_3.0"), ()),
-        (needs("GLIBC_2.34")[:100], ()),
-        (elf(62), ()),
+        (elf_requiring("GLIBC_2.4", "GLIBC_2.34", "GLIBC_2.17", "GLIBC_PRIVATE", "GCC_3.0"), (2, 34)),
+        (elf_requiring("GCC_3.0"), ()),
+        (elf_requiring("GLIBC_2.34")[:100], ()),
+        (elf_header(62), ()),
         (b"#!/usr/bin/python3 # GLIBC_2.34", ()),
     ],
 )
 def test_the_required_glibc_version_is_read_from_the_program(tmp_path: pathlib.Path, content: bytes, version: tuple[int, ...]) -> None:
     """A program that is too new for a host must be detected before it gets to that host."""
-    assert needed_glibc(file(tmp_path, content)) == version
+    assert needed_glibc(write_program(tmp_path, content)) == version
 
 
 def test_a_local_program_needs_at_most_the_local_glibc() -> None:

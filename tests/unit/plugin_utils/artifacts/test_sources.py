@@ -22,10 +22,10 @@ SHA256 = hashlib.sha256(CONTENT).hexdigest()
 
 
 class Handler(http.server.SimpleHTTPRequestHandler):
-    asked: List[str] = []
+    requested_paths: List[str] = []
 
     def do_GET(self) -> None:
-        self.asked.append(self.path)
+        self.requested_paths.append(self.path)
         if self.path == "/cut":
             self.send_response(200)
             self.send_header("Content-Length", "9000")
@@ -42,24 +42,24 @@ class Handler(http.server.SimpleHTTPRequestHandler):
 def server(tmp_path: pathlib.Path) -> Iterator[str]:
     (tmp_path / "www").mkdir()
     (tmp_path / "www" / "program").write_bytes(CONTENT)
-    Handler.asked = []
+    Handler.requested_paths = []
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(Handler, directory=str(tmp_path / "www"))) as httpd:
         threading.Thread(target=httpd.serve_forever, daemon=True).start()
         yield "http://127.0.0.1:%d" % httpd.server_address[1]
         httpd.shutdown()
 
 
-def reference(cache: pathlib.Path, src: str = "", url: str = "", sha256: str = "") -> sources.Artifact:
+def artifact(cache: pathlib.Path, src: str = "", url: str = "", sha256: str = "") -> sources.Artifact:
     return Download(url, sha256, cache, open_url) if url else LocalFile(pathlib.Path(src), sha256 or None, cache)
 
 
 def test_a_file_is_hashed_once_and_again_when_it_changes(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "program"
     path.write_bytes(CONTENT)
-    assert reference(src=str(path), cache=tmp_path / "c").sha256() == SHA256
+    assert artifact(src=str(path), cache=tmp_path / "c").sha256() == SHA256
     # A fake digest in the cache proves that the second result comes from the cache.
-    note = next(p for p in (tmp_path / "c" / "digests").iterdir() if not p.name.endswith(".lock"))
-    note.write_text("remembered")
+    digest_file = next(p for p in (tmp_path / "c" / "digests").iterdir() if not p.name.endswith(".lock"))
+    digest_file.write_text("remembered")
     assert digest_of(path, tmp_path / "c") == "remembered"
     os.utime(path, ns=(1, 1))
     assert digest_of(path, tmp_path / "c") == SHA256
@@ -67,22 +67,22 @@ def test_a_file_is_hashed_once_and_again_when_it_changes(tmp_path: pathlib.Path)
 
 def test_a_url_is_fetched_once_and_only_when_it_is_needed(tmp_path: pathlib.Path, server: str) -> None:
     options = {"url": server + "/program", "sha256": SHA256, "cache": tmp_path / "c"}
-    assert reference(**options).sha256() == SHA256 and Handler.asked == []
-    assert reference(**options).local().read_bytes() == CONTENT
-    reference(**options).local().write_bytes(b"spoilt")
-    assert reference(**options).local().read_bytes() == CONTENT, "a spoilt copy is fetched again"
-    threads = [threading.Thread(target=reference(**options).local) for _ in range(4)]
+    assert artifact(**options).sha256() == SHA256 and Handler.requested_paths == []
+    assert artifact(**options).local().read_bytes() == CONTENT
+    artifact(**options).local().write_bytes(b"spoilt")
+    assert artifact(**options).local().read_bytes() == CONTENT, "a corrupt copy is fetched again"
+    threads = [threading.Thread(target=artifact(**options).local) for _ in range(4)]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join(10)
-    assert Handler.asked == ["/program"] * 2
+    assert Handler.requested_paths == ["/program"] * 2
 
 
 def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "program"
     path.write_bytes(CONTENT)
-    assert reference(url=path.as_uri(), sha256=SHA256, cache=tmp_path / "c").local().read_bytes() == CONTENT
+    assert artifact(url=path.as_uri(), sha256=SHA256, cache=tmp_path / "c").local().read_bytes() == CONTENT
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
 )
 def test_a_bad_download_is_reported_and_leaves_no_file(tmp_path: pathlib.Path, server: str, path: str, words: str) -> None:
     with pytest.raises(Refused, match=words):
-        reference(url=server + path, sha256="0" * 64, cache=tmp_path / "c").local()
+        artifact(url=server + path, sha256="0" * 64, cache=tmp_path / "c").local()
     assert [p.name for p in (tmp_path / "c" / "artifacts").iterdir()] == ["0" * 64 + ".lock"]
 
 
@@ -109,9 +109,9 @@ def test_mirrors_are_tried_in_order_and_failures_are_reported(tmp_path: pathlib.
     source = mirrors(
         tmp_path, server + "/missing", server + "/cut", server + "/other", "http://127.0.0.1:1/x", server + "/program", server + "/never"
     )
-    assert source.sha256() == SHA256 and Handler.asked == []
+    assert source.sha256() == SHA256 and Handler.requested_paths == []
     assert source.local().read_bytes() == CONTENT
-    assert Handler.asked == ["/missing", "/cut", "/other", "/program"]
+    assert Handler.requested_paths == ["/missing", "/cut", "/other", "/program"]
     words = (
         "/missing answers 404",
         "/cut ended after 100 of 9000",
@@ -136,12 +136,12 @@ def test_mirrors_without_a_checksum_have_to_agree(tmp_path: pathlib.Path) -> Non
     assert both.local() == tmp_path / "a"
     assert Mirrors([LocalFile(tmp_path / "gone", None, tmp_path / "c"), second]).local() == tmp_path / "b"
 
-    class Lost(LocalFile):
+    class UnreadableFile(LocalFile):
         def local(self) -> pathlib.Path:
             raise Refused("lost.")
 
     with pytest.raises(Refused, match="another program, with sha256:"):
-        Mirrors([Lost(tmp_path / "a", None, tmp_path / "c"), second]).local()
+        Mirrors([UnreadableFile(tmp_path / "a", None, tmp_path / "c"), second]).local()
 
 
 def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pathlib.Path, server: str) -> None:
@@ -154,9 +154,9 @@ def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pa
     assert unchecked("one").local().read_bytes() == CONTENT
     [remark] = unchecked("one").remarks()
     assert server + "/program" in remark and "sha256:" + SHA256 in remark
-    assert len(Handler.asked) == 1
+    assert len(Handler.requested_paths) == 1
     (tmp_path / "www" / "program").write_bytes(b"changed")
-    assert unchecked("two").local().read_bytes() == b"changed" and len(Handler.asked) == 2
+    assert unchecked("two").local().read_bytes() == b"changed" and len(Handler.requested_paths) == 2
     unchecked("two").local().unlink()
     (tmp_path / "www" / "program").write_bytes(b"again")
     with pytest.raises(Refused, match="two different files"):
@@ -164,8 +164,8 @@ def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pa
 
 
 def test_once_in_a_run_caches_a_value_per_run(tmp_path: pathlib.Path) -> None:
-    answers = iter("abcd")
-    assert [once_in_a_run(tmp_path, run, "tag", lambda: next(answers)) for run in ("1", "1", "2", "2", "", "")] == [
+    values = iter("abcd")
+    assert [once_in_a_run(tmp_path, run, "tag", lambda: next(values)) for run in ("1", "1", "2", "2", "", "")] == [
         "a",
         "a",
         "b",
@@ -177,20 +177,20 @@ def test_once_in_a_run_caches_a_value_per_run(tmp_path: pathlib.Path) -> None:
 
 def test_a_refused_connection_is_reported(tmp_path: pathlib.Path) -> None:
     with pytest.raises(Refused, match="can't fetch http://127.0.0.1:1/x: Connection refused"):
-        reference(url="http://127.0.0.1:1/x", sha256=SHA256, cache=tmp_path).local()
+        artifact(url="http://127.0.0.1:1/x", sha256=SHA256, cache=tmp_path).local()
 
 
 def test_a_missing_file_or_a_directory_is_refused(tmp_path: pathlib.Path) -> None:
     with pytest.raises(Refused, match="No such file"):
-        reference(src=str(tmp_path / "missing"), cache=tmp_path / "c").sha256()
+        artifact(src=str(tmp_path / "missing"), cache=tmp_path / "c").sha256()
     with pytest.raises(Refused, match="not a regular file"):
-        reference(src=str(tmp_path), cache=tmp_path / "c").sha256()
+        artifact(src=str(tmp_path), cache=tmp_path / "c").sha256()
 
 
 def test_a_wrong_checksum_of_a_local_file_names_both(tmp_path: pathlib.Path) -> None:
     (tmp_path / "program").write_bytes(CONTENT)
     with pytest.raises(Refused, match="sha256:%s, but .*/program on the controller has sha256:%s" % ("0" * 64, SHA256)):
-        reference(src=str(tmp_path / "program"), sha256="0" * 64, cache=tmp_path / "c").sha256()
+        artifact(src=str(tmp_path / "program"), sha256="0" * 64, cache=tmp_path / "c").sha256()
 
 
 def test_credentials_in_an_address_are_not_shown() -> None:

@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.bundle.archive imp
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 
 
-def items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "1") -> list[Item]:
+def sample_items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "1") -> list[Item]:
     """Create sample bundle items: programs, wheels and a collection."""
     folder.mkdir(exist_ok=True)
     pip = "pip-%s-py3-none-any.whl" % version
@@ -38,11 +38,11 @@ def items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "1") -> 
 def test_the_same_contents_give_a_byte_identical_archive(tmp_path: pathlib.Path) -> None:
     """Local timestamps, owners and file order must not affect the archive, and a second run must not rewrite it."""
     dest, other = tmp_path / "one.tar", tmp_path / "other.tar"
-    assert bundle_archive.write(items(tmp_path / "here"), dest, check=False)
-    assert bundle_archive.write(items(tmp_path / "there")[::-1], other, check=False)
+    assert bundle_archive.write(sample_items(tmp_path / "here"), dest, check=False)
+    assert bundle_archive.write(sample_items(tmp_path / "there")[::-1], other, check=False)
     assert dest.read_bytes() == other.read_bytes()
-    assert not bundle_archive.write(items(tmp_path / "here"), dest, check=False)
-    changed = items(tmp_path / "here", b"newer")
+    assert not bundle_archive.write(sample_items(tmp_path / "here"), dest, check=False)
+    changed = sample_items(tmp_path / "here", b"newer")
     before = dest.read_bytes()
     assert bundle_archive.write(changed, dest, check=True) and dest.read_bytes() == before
     assert bundle_archive.write(changed, dest, check=False) and dest.read_bytes() != before
@@ -51,7 +51,7 @@ def test_the_same_contents_give_a_byte_identical_archive(tmp_path: pathlib.Path)
 
 def test_the_checksums_cover_every_file(tmp_path: pathlib.Path) -> None:
     """install.sh must detect a file that was damaged in transit."""
-    bundle_archive.write(items(tmp_path / "here"), tmp_path / "b.tar", check=False)
+    bundle_archive.write(sample_items(tmp_path / "here"), tmp_path / "b.tar", check=False)
     with tarfile.open(tmp_path / "b.tar") as archive:
         archive.extractall(tmp_path)
     folder = tmp_path / bundle_archive.FOLDER
@@ -78,11 +78,11 @@ def test_install_refuses_another_python_version(tmp_path: pathlib.Path) -> None:
 
 
 # A fake Python. It creates a virtual environment whose programs record their arguments.
-PYTHON = """\
+FAKE_PYTHON = """\
 #!/bin/sh
 mkdir -p venv/bin
 for name in python ansible-galaxy; do
-  printf '#!/bin/sh\\nprintf "%%s\\\\n" "$@" >>asked\\n' >venv/bin/$name
+  printf '#!/bin/sh\\nprintf "%%s\\\\n" "$@" >>arguments\\n' >venv/bin/$name
   chmod +x venv/bin/$name
 done
 """
@@ -90,24 +90,24 @@ done
 
 def test_a_newer_bundle_is_installed_over_an_older_one(tmp_path: pathlib.Path) -> None:
     """install.sh must ignore the files that the older bundle left behind."""
-    (tmp_path / "python").write_text(PYTHON)
+    (tmp_path / "python").write_text(FAKE_PYTHON)
     (tmp_path / "python").chmod(0o755)
     folder = tmp_path / bundle_archive.FOLDER
     for version in ("1", "2"):
-        bundle_archive.write(items(tmp_path / "here", version=version), tmp_path / "b.tar", check=False)
+        bundle_archive.write(sample_items(tmp_path / "here", version=version), tmp_path / "b.tar", check=False)
         with tarfile.open(tmp_path / "b.tar") as archive:
             archive.extractall(tmp_path)
     assert len(list(folder.glob("collection/*"))) == 2
     subprocess.run([folder / "install.sh"], env={**os.environ, "PYTHON": str(tmp_path / "python")}, check=True)
-    arguments = (folder / "asked").read_text().splitlines()
+    arguments = (folder / "arguments").read_text().splitlines()
     assert [word for word in arguments if word.startswith(("wheels/", "collection/"))] == ["wheels/pip-2-py3-none-any.whl/pip", "collection/c-2.tar.gz"]
 
 
 def test_the_bundle_lists_every_top_level_path_of_the_collection() -> None:
     """A new folder is published with the collection automatically, but could be forgotten in the bundle."""
-    left_out = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
-    tops = {path.name for path in ROOT.iterdir() if not any(fnmatch.fnmatch(path.name, pattern) for pattern in left_out)}
-    assert tops == {*parts.PARTS, *parts.FOLDERS, "inventories"}
+    ignored_patterns = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
+    top_level_names = {path.name for path in ROOT.iterdir() if not any(fnmatch.fnmatch(path.name, pattern) for pattern in ignored_patterns)}
+    assert top_level_names == {*parts.PARTS, *parts.FOLDERS, "inventories"}
     assert {path.name for path in (ROOT / "inventories").iterdir()} >= set(parts.INVENTORIES)
 
 
@@ -169,27 +169,27 @@ def test_installed_versions_are_read_despite_a_broken_package(tmp_path: pathlib.
     assert parts._versions()["ansible-core"].startswith("2.")
 
 
-class Site:
+class FakeVariables:
     """A fake of Variables, with fixed values for each host of the groups."""
 
     def __init__(self, groups: Mapping[str, Mapping[str, Any]]) -> None:
         self._groups = groups
 
-    def hosts(self, role: str, _given: object) -> list[str]:
+    def hosts(self, role: str, _group: object) -> list[str]:
         return list(self._groups[role])
 
-    def of(self, host: str, wanted: Mapping[str, Any]) -> dict[str, Any]:
+    def of(self, host: str, defaults: Mapping[str, Any]) -> dict[str, Any]:
         host_vars = {name: value for values in self._groups.values() for name, value in values.get(host, {}).items()}
-        return {name: host_vars.get(name, default) for name, default in wanted.items()}
+        return {name: host_vars.get(name, default) for name, default in defaults.items()}
 
 
-class Task:
+class FakeTask:
     check_mode = False
 
 
-class Action(ActionModule):
+class BundleAction(ActionModule):
     def __init__(self) -> None:
-        self._task = Task()  # type: ignore[assignment]
+        self._task = FakeTask()  # type: ignore[assignment]
 
     def _find_needle(self, _folder: str, name: str) -> str:
         return name
@@ -199,7 +199,7 @@ META = {"m1": {"horaemeta_binary": sys.executable}}
 
 
 @pytest.mark.parametrize(
-    ("more", "groups", "words"),
+    ("overrides", "groups", "words"),
     [
         ({"dest": "/nonexistent/b.tar"}, {}, "choose a name in a folder that exists"),
         ({"dest": "/tmp"}, {}, "choose a name in a folder that exists"),
@@ -229,9 +229,9 @@ META = {"m1": {"horaemeta_binary": sys.executable}}
     ],
 )
 def test_invalid_bundle_options_are_refused_and_nothing_is_written(
-    tmp_path: pathlib.Path, more: Mapping[str, str], groups: Mapping[str, Any], words: str
+    tmp_path: pathlib.Path, overrides: Mapping[str, str], groups: Mapping[str, Any], words: str
 ) -> None:
-    args = {"dest": str(tmp_path / "b.tar"), "python_version": None, **more}
+    args = {"dest": str(tmp_path / "b.tar"), "python_version": None, **overrides}
     with pytest.raises(Refused, match=words):
-        Action()._build(args, Site(groups))  # type: ignore[arg-type]
+        BundleAction()._build(args, FakeVariables(groups))  # type: ignore[arg-type]
     assert list(tmp_path.iterdir()) == []

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import FORMER_NAMES, daemon_options
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs import INPUTS
 
-from tests.unit.action.test_checks import Play
+from tests.unit.action.playbook_runner import Play
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 # The inputs of release 0.4.0 that have other names today.
@@ -29,14 +29,14 @@ def test_released_names_are_in_the_table() -> None:
 def test_former_names_set_the_inputs(tmp_path: pathlib.Path, on_command_line: bool) -> None:
     """Preflight must accept a former name, and templates and actions must read it."""
     values = {former: "true" if INPUTS[current]["type"] == "bool" else "value-of-" + former for current, former in FORMER_NAMES.items()}
-    read = ["%s={{ lookup('horaedb.cluster.input', '%s') }}." % names for names in zip(FORMER_NAMES.values(), FORMER_NAMES)]
+    templates = ["%s={{ lookup('horaedb.cluster.input', '%s') }}." % names for names in zip(FORMER_NAMES.values(), FORMER_NAMES)]
     validate = {"horaedb.cluster.topology_check": {"live": False, "variables": True}}
     groups = {
         "horaemeta": {"hosts": {"m1": {"ansible_host": "0.0.0.1", "horaemeta_binary": "m"}}},
         "horaedb": {"hosts": {"d1": {"ansible_host": "0.0.0.2", "horaedb_binary": "d"}}},
     }
     arguments = [word for pair in values.items() for word in ("-e", "%s=%s" % pair)] if on_command_line else []
-    play = {"hosts": "m1", "tasks": [validate, {"ansible.builtin.debug": {"msg": read}}]}
+    play = {"hosts": "m1", "tasks": [validate, {"ansible.builtin.debug": {"msg": templates}}]}
     run = Play(tmp_path)(groups, [play], *arguments, **({} if on_command_line else values))
     assert run.code == 0, run.text
     missing = [former for former, value in values.items() if "%s=%s." % (former, value) not in run.text]
@@ -66,6 +66,6 @@ def test_protection_options_are_still_accepted_inside_ready(ready: dict[str, obj
 
 def test_templates_read_renamed_inputs_through_the_lookup() -> None:
     """Reading a renamed input as a plain variable would ignore its former name."""
-    plain = re.compile(r"(?:\{\{|when:)[^'}]*(?:'[^']*'[^'}]*)*\b(%s)\b" % "|".join(FORMER_NAMES))
+    plain_reference = re.compile(r"(?:\{\{|when:)[^'}]*(?:'[^']*'[^'}]*)*\b(%s)\b" % "|".join(FORMER_NAMES))
     files = [*(ROOT / "playbooks").rglob("*.yml"), *(ROOT / "roles").rglob("*.yml")]
-    assert [(path.name, match[1]) for path in files for match in plain.finditer(path.read_text(encoding="utf-8"))] == []
+    assert [(path.name, match[1]) for path in files for match in plain_reference.finditer(path.read_text(encoding="utf-8"))] == []

@@ -18,11 +18,11 @@ ARGUMENTS = {"args": ["/somewhere/playbooks/restart.yml"], "subset": "db1"}
 
 
 @pytest.fixture(autouse=True)
-def typed(monkeypatch: pytest.MonkeyPatch) -> None:
+def command_line(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(context, "CLIARGS", ARGUMENTS)
 
 
-def in_worker() -> Operation:
+def operation_in_worker() -> Operation:
     """Return the operation as a task sees it, from a child of the playbook's process."""
     with multiprocessing.get_context("fork").Pool(1) as pool:
         return pool.apply(controller_run.this_run)
@@ -30,20 +30,20 @@ def in_worker() -> Operation:
 
 def test_all_tasks_of_a_run_share_one_operation_id() -> None:
     """Otherwise a run is refused by its own lock."""
-    first, second = in_worker(), in_worker()
+    first, second = operation_in_worker(), operation_in_worker()
     assert first.id == second.id
     assert (first.pid, first.what) == (os.getpid(), "restart.yml --limit db1")
 
 
 def test_a_run_whose_process_exists_is_not_over() -> None:
     """The lock of a run in another terminal must not be taken over automatically."""
-    assert not controller_run.is_over(in_worker())
+    assert not controller_run.is_over(operation_in_worker())
 
 
 def test_a_run_that_was_killed_is_over() -> None:
     """Otherwise an operator who has interrupted a run must wait ten minutes for its lock."""
     sleeper = subprocess.Popen(["sleep", "60"])
-    holder = replace(in_worker(), pid=sleeper.pid, started=controller_run._started(sleeper.pid))
+    holder = replace(operation_in_worker(), pid=sleeper.pid, started=controller_run._started(sleeper.pid))
     assert not controller_run.is_over(holder)
     sleeper.kill()
     sleeper.wait()
@@ -52,22 +52,22 @@ def test_a_run_that_was_killed_is_over() -> None:
 
 def test_a_run_whose_process_is_hidden_is_not_over(monkeypatch: pytest.MonkeyPatch) -> None:
     """Some machines hide the processes of other users."""
-    holder = replace(in_worker(), started="1")
+    holder = replace(operation_in_worker(), started="1")
     monkeypatch.setattr(controller_run, "_started", lambda _pid: "")
-    refused: list[int] = []
+    signaled_pids: list[int] = []
 
     def kill(pid: int, _signal: int) -> None:
-        refused.append(pid)
+        signaled_pids.append(pid)
         raise PermissionError
 
     monkeypatch.setattr("os.kill", kill)
     assert not controller_run.is_over(holder)
-    assert refused
+    assert signaled_pids
 
 
 def test_a_run_in_another_pid_namespace_is_not_over(monkeypatch: pytest.MonkeyPatch) -> None:
     """Two containers can share a host name and boot id, and must not treat each other's runs as dead."""
-    holder = replace(in_worker(), pid=2**22 + 1, started="1")
+    holder = replace(operation_in_worker(), pid=2**22 + 1, started="1")
     assert controller_run.is_over(holder)
     monkeypatch.setattr("os.readlink", lambda _path: "pid:[4711]")
     assert not controller_run.is_over(holder)
@@ -79,14 +79,14 @@ def test_a_run_in_another_pid_namespace_is_not_over(monkeypatch: pytest.MonkeyPa
 )
 def test_a_run_on_another_machine_is_not_over(changed: dict[str, Any]) -> None:
     """A pid from another controller has no meaning on this controller."""
-    assert not controller_run.is_over(replace(in_worker(), pid=2**22 + 1, started="1", **changed))
+    assert not controller_run.is_over(replace(operation_in_worker(), pid=2**22 + 1, started="1", **changed))
 
 
 def test_a_run_whose_pid_was_reused_is_over() -> None:
-    assert controller_run.is_over(replace(in_worker(), started="1"))
+    assert controller_run.is_over(replace(operation_in_worker(), started="1"))
 
 
-ORPHAN = """
+ORPHAN_SCRIPT = """
 import multiprocessing, os, signal, time
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation import controller_run
 
@@ -104,7 +104,7 @@ os.kill(os.getpid(), signal.SIGKILL)
 def test_an_orphaned_task_still_reports_the_pid_of_its_playbook() -> None:
     """Pid 1 adopts orphans and never ends, so a lock with that pid would block the next run for ten minutes."""
     process = subprocess.run(
-        [sys.executable, "-c", ORPHAN],
+        [sys.executable, "-c", ORPHAN_SCRIPT],
         capture_output=True,
         text=True,
         timeout=60,

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from tests.unit.plugin_utils.preflight.live_cases import state
+from tests.unit.plugin_utils.preflight.live_cluster import state
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ CASES = [
     HostCase("an old systemd", {"systemd": 241}, {"host.systemd": {"db1"}}, ["241", "247"]),
     HostCase("no haproxy", {"packages": {"haproxy": "Unable to locate package haproxy"}}, {"host.packages": {"db1"}}, ["haproxy"]),
     HostCase(
-        "everything at once",
+        "no root, Python or systemd",
         {"uid": 7, "python": (), "systemd": 0},
         {"host.root": {"db1"}, "host.python": {"db1"}, "host.systemd": {"db1"}},
         ["7"],

@@ -11,10 +11,10 @@ PLACEMENT = [
         Case(
             "a node's address: " + address,
             {"identity.address": {"db1"}},
-            ["'%s'" % address, why, "horaedb_server_addr"],
+            ["'%s'" % address, reason, "horaedb_server_addr"],
             nodes={"db1": {"horaedb_server_addr": address}},
         )
-        for address, why in (
+        for address, reason in (
             ("192.0.2.21:8831", "port"),
             ("192.0.2.256", "IPv4"),
             ("192.0.2", "IPv4"),
@@ -52,25 +52,25 @@ PLACEMENT = [
         Case(
             "bind address " + bind,
             {"identity.bind": {"db2"}},
-            ["'%s'" % bind, why, "horaedb_bind_addr"],
+            ["'%s'" % bind, reason, "horaedb_bind_addr"],
             nodes={"db2": {"horaedb_bind_addr": bind}},
         )
-        for bind, why in (("localhost", "IPv4"), ("::", "IPv4"), ("db2.example.com", "IPv4"), ("127.0.0.1", "loopback"))
+        for bind, reason in (("localhost", "IPv4"), ("::", "IPv4"), ("db2.example.com", "IPv4"), ("127.0.0.1", "loopback"))
     ),
     Case(
-        "a member's name that initial-cluster can't carry",
+        "a member name that is invalid in initial-cluster",
         {"members.name": {"meta1"}},
         ["'a=b'", "horaemeta_node_name"],
         members={"meta1": {"horaemeta_node_name": "a=b"}},
     ),
     *(
         Case(
-            "advertised %s address %s" % (what, url),
+            "advertised %s address %s" % (url_kind, url),
             {"members.advertise": {"meta2"}},
-            [what, "'%s'" % url, "horaemeta_address"],
-            members={"meta2": {"horaemeta_settings": {"advertise-%s-urls" % what: url}}},
+            [url_kind, "'%s'" % url, "horaemeta_address"],
+            members={"meta2": {"horaemeta_settings": {"advertise-%s-urls" % url_kind: url}}},
         )
-        for what, url in (
+        for url_kind, url in (
             ("client", "http://0.0.0.0:2379"),
             ("client", "http://127.0.0.1:2379"),
             ("client", "http://[2001:db8::2]:2379"),
@@ -86,7 +86,7 @@ PLACEMENT = [
         members={"meta2": {"ansible_host": "2001:db8::2"}},
     ),
     Case(
-        "upstream's own advertise default, by the environment",
+        "upstream's default advertise URL in the environment",
         {"members.advertise": META},
         ["'http://0.0.0.0:2379'"],
         members={"*": {"horaemeta_environment": {"ADVERTISE_CLIENT_URLS": "http://0.0.0.0:2379"}}},
@@ -116,39 +116,39 @@ PLACEMENT = [
         nodes={"db2": {"ansible_host": "192.0.2.21"}},
     ),
     Case(
-        "the two daemons of a host want one port",
+        "both daemons of a host use one port",
         {"ports.collide": {"one"}},
         ["8080", "horaedb_http_port", "horaemeta_http_port"],
         start=STANDALONE,
         nodes={"one": {"horaedb_http_port": 8080}},
     ),
     Case(
-        "the two daemons of a host want one port, by two addresses",
+        "both daemons of a host use one port with different addresses",
         {"ports.collide": {"one"}},
         ["2379", "horaedb_grpc_port", "horaemeta_client_port"],
         start=STANDALONE,
         nodes={"one": {"horaedb_grpc_port": 2379, "horaedb_address": "198.51.100.10"}},
     ),
     Case(
-        "two inventory names of one machine want one port",
+        "two inventory names of one machine use one port",
         {"ports.collide": {"meta1", "db1"}},
         ["192.0.2.11", "2380", "horaedb_mysql_port", "horaemeta_peer_port"],
         nodes={"db1": {"ansible_host": "192.0.2.11", "horaedb_mysql_port": 2380}},
     ),
     Case(
-        "two ports of one daemon, the environment's among them",
+        "a port in the environment collides with another port of the daemon",
         {"ports.collide": META},
         ["2379", "horaemeta_client_port", "horaemeta_http_port"],
         members={"*": {"horaemeta_environment": {"HTTP_PORT": 2379}}},
     ),
     Case(
-        "the shard keeper's port",
+        "the shard keeper's port collides",
         {"ports.collide": {"meta1"}},
         ["8080", "horaemeta_http_port", "shard_keeper_port"],
         members={"meta1": {"shard_keeper_port": 8080}},
     ),
     Case(
-        "the proxy's port",
+        "the proxy's port collides",
         {"ports.collide": DB},
         ["5440", "horaedb_http_port", "meta_proxy_port"],
         nodes={"*": {"meta_proxy_port": 5440}},
@@ -172,10 +172,10 @@ PLACEMENT = [
         Case(
             "%s is %s" % (variable, path),
             {"paths.shared": {"meta2"}},
-            [resolved, variable, usual],
+            [resolved, variable, suggested_path],
             members={"meta2": {variable: path}},
         )
-        for variable, path, resolved, usual in (
+        for variable, path, resolved, suggested_path in (
             ("horaemeta_data_dir", "/", "/", "/var/lib/horaemeta"),
             ("horaemeta_data_dir", "//", "/", "/var/lib/horaemeta"),
             ("horaemeta_data_dir", "/var/lib/", "/var/lib", "/var/lib/horaemeta"),
@@ -203,27 +203,27 @@ PLACEMENT = [
         for path in ("/tmp/horaedb", "/tmp", "/var/tmp/h", "/run/h", "/dev/shm/h", "/proc/h")
     ),
     Case(
-        "data under /tmp by way of another directory",
+        "data under /tmp through a path with ..",
         {"paths.temporary": {"db1"}},
         ["/tmp/h", "horaedb_data_dir"],
         nodes={"db1": {"horaedb_data_dir": "/var/lib/../../tmp/h"}},
     ),
     *(
-        Case("%s under /tmp" % variable, {"paths.temporary": {"db1"}}, ["/tmp/h", variable, usual], nodes={"db1": {variable: "/tmp/h"}})
-        for variable, usual in (
+        Case("%s under /tmp" % variable, {"paths.temporary": {"db1"}}, ["/tmp/h", variable, suggested_path], nodes={"db1": {variable: "/tmp/h"}})
+        for variable, suggested_path in (
             ("horaedb_log_dir", "/var/log/horaedb"),
             ("horaedb_config_dir", "/etc/horaedb"),
             ("horaedb_install_dir", "/opt/horaedb"),
         )
     ),
     Case(
-        "upstream's data-dir, by the environment",
+        "upstream's default data-dir in the environment",
         {"paths.temporary": {"meta3"}},
         ["/tmp/horaemeta", "horaemeta_data_dir", "horaemeta_environment['DATA_DIR'] on meta3"],
         members={"meta3": {"horaemeta_environment": {"DATA_DIR": "/tmp/horaemeta"}}},
     ),
     Case(
-        "a WAL under /tmp, and the variable that put it there",
+        "a WAL under /tmp",
         {"paths.temporary": {"db2"}},
         ["/tmp/wal", "horaedb_wal.data_dir"],
         nodes={"db2": {"horaedb_wal": {"type": "Local", "data_dir": "/tmp/wal"}}},
@@ -249,7 +249,7 @@ PLACEMENT = [
         nodes={"one": {"horaedb_data_dir": "/srv/horae"}},
     ),
     Case(
-        "one daemon's directory inside of the other's",
+        "nested data directories of two daemons",
         {"paths.collide": {"one"}},
         ["/srv/horae/db", "/srv/horae"],
         start=STANDALONE,
@@ -258,7 +258,7 @@ PLACEMENT = [
     ),
     *(
         Case(
-            "%s %s beside the programs of one data node" % (variable, path),
+            "%s %s overlaps the install directory" % (variable, path),
             {"paths.collide": {"db2"}},
             ["/srv/horae/programs", variable, "horaedb_install_dir"],
             nodes={"db2": {"horaedb_install_dir": "/srv/horae/programs", variable: path}},
@@ -274,11 +274,11 @@ PLACEMENT = [
         Case(
             "%s is another daemon's directory" % variable,
             {"paths.collide": {"one"}},
-            [path, variable, other],
+            [path, variable, other_variable],
             start=STANDALONE,
             nodes={"one": {variable: path}},
         )
-        for variable, path, other in (
+        for variable, path, other_variable in (
             ("horaedb_log_dir", "/var/lib/horaemeta", "horaemeta_data_dir"),
             ("horaedb_log_dir", "/var/log/horaemeta/db", "horaemeta_log_dir"),
             ("horaedb_config_dir", "/opt/horaemeta/etc", "horaemeta_install_dir"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from tests.unit.helpers.model_inventory import CLUSTER, DB, META, REMOTE, Case
 from tests.unit.plugin_utils.preflight.placement_cases import PLACEMENT, STANDALONE
 
-COUNT = "horaemeta_default_cluster_node_count"
+NODE_COUNT = "horaemeta_default_cluster_node_count"
 
 
 def meta_client(**values: object) -> dict[str, object]:
@@ -18,12 +18,12 @@ def etcd_client(**values: object) -> dict[str, object]:
 
 UNREADABLE = [
     Case(
-        "a port that is a word",
+        "a non-numeric port",
         {"value.type": {"meta2"}},
         ["meta2", "horaemeta_http_port", "'abc'", "whole number"],
         members={"meta2": {"horaemeta_http_port": "abc"}},
     ),
-    Case("a port that is true", {"value.type": {"db1"}}, ["horaedb_http_port", "True"], nodes={"db1": {"horaedb_http_port": True}}),
+    Case("a boolean port", {"value.type": {"db1"}}, ["horaedb_http_port", "True"], nodes={"db1": {"horaedb_http_port": True}}),
     Case(
         "a port out of range",
         {"value.type": {"db1"}},
@@ -31,8 +31,8 @@ UNREADABLE = [
         nodes={"db1": {"horaedb_grpc_port": 70000}},
     ),
     Case("port 0", {"value.type": {"db1"}}, ["horaedb_mysql_port", "0"], nodes={"db1": {"horaedb_mysql_port": 0}}),
-    Case("a negative count", {"value.type": META}, [COUNT, "-1"], members={"*": {COUNT: -1}}),
-    Case("an empty text", {"value.type": {"db3"}}, ["horaedb_data_dir", "''"], nodes={"db3": {"horaedb_data_dir": ""}}),
+    Case("a negative count", {"value.type": META}, [NODE_COUNT, "-1"], members={"*": {NODE_COUNT: -1}}),
+    Case("an empty string", {"value.type": {"db3"}}, ["horaedb_data_dir", "''"], nodes={"db3": {"horaedb_data_dir": ""}}),
     Case(
         "a list for a dictionary",
         {"value.type": {"db2"}},
@@ -40,7 +40,7 @@ UNREADABLE = [
         nodes={"db2": {"horaedb_settings": ["x"]}},
     ),
     Case(
-        "a dictionary of an INI file in JSON's spelling",
+        "a JSON dictionary in an INI file",
         {"value.type": {"db2"}},
         ["horaedb_settings", "INI", "False"],
         nodes={"db2": {"horaedb_settings": '{"server": {"auto_create_table": false}}'}},
@@ -76,13 +76,13 @@ UNREADABLE = [
         members={"*": {"horaemeta_default_cluster_name": None}},
     ),
     Case(
-        "a key taken out that upstream gives a bad default",
+        "a removed key with an unsafe upstream default",
         {"value.type": {"meta1"}},
         ["horaemeta_settings.data-dir", "None"],
         members={"meta1": {"horaemeta_settings": {"data-dir": None}}},
     ),
     Case(
-        "a whole table taken out",
+        "a removed table",
         {"value.type": {"db1"}},
         ["horaedb_settings.cluster_deployment.meta_client.meta_addr", "None"],
         nodes={"db1": {"horaedb_settings": {"cluster_deployment": {"meta_client": None}}}},
@@ -117,18 +117,18 @@ CLUSTER_WIDE = [
     Case("no member", {"inventory.members": CLUSTER}, ["horaemeta", "horaemeta_group"], members={"*": None}),
     Case("no data node", {"inventory.nodes": CLUSTER}, ["horaedb", "horaedb_group"], nodes={"*": None}),
     Case(
-        "no data node for a count that is given",
+        "no data node with an explicit node count",
         {"inventory.nodes": CLUSTER},
-        members={"*": {COUNT: 3}},
+        members={"*": {NODE_COUNT: 3}},
         nodes={"*": None},
     ),
-    Case("static, count too low", {"count.static": META}, ["2", "3", COUNT], members={"*": {COUNT: 2}}),
-    Case("static, count too high", {"count.static": META}, ["4", "3", COUNT], members={"*": {COUNT: 4}}),
+    Case("static, count too low", {"count.static": META}, ["2", "3", NODE_COUNT], members={"*": {NODE_COUNT: 2}}),
+    Case("static, count too high", {"count.static": META}, ["4", "3", NODE_COUNT], members={"*": {NODE_COUNT: 4}}),
     Case(
         "static, the settings win over the variable",
         {"count.static": META},
         ["5", "3", "horaemeta_settings.default-cluster-node-count on meta1, meta2, meta3"],
-        members={"*": {COUNT: 3, "horaemeta_settings": {"default-cluster-node-count": 5}}},
+        members={"*": {NODE_COUNT: 3, "horaemeta_settings": {"default-cluster-node-count": 5}}},
     ),
     Case(
         "static, the environment wins over the settings",
@@ -136,7 +136,7 @@ CLUSTER_WIDE = [
         ["6", "3", "horaemeta_environment['DEFAULT_CLUSTER_NODE_COUNT'] on meta1, meta2, meta3"],
         members={
             "*": {
-                COUNT: 3,
+                NODE_COUNT: 3,
                 "horaemeta_settings": {"default-cluster-node-count": 3},
                 "horaemeta_environment": {"DEFAULT_CLUSTER_NODE_COUNT": "6"},
             }
@@ -149,17 +149,17 @@ CLUSTER_WIDE = [
         members={"meta3": {"horaemeta_environment": {"DEFAULT_CLUSTER_NODE_COUNT": "4"}}},
     ),
     Case(
-        "static, a node more than the count",
+        "static, more nodes than the count",
         {"count.static": META},
         ["3", "4"],
-        members={"*": {COUNT: 3}},
+        members={"*": {NODE_COUNT: 3}},
         nodes={"db4": {"ansible_host": "192.0.2.24"}},
     ),
     Case(
         "dynamic, count larger than the nodes",
         {"count.dynamic": META},
-        ["4", "3", "at most", COUNT],
-        members={"*": {COUNT: 4, "horaemeta_topology_type": "dynamic"}},
+        ["4", "3", "at most", NODE_COUNT],
+        members={"*": {NODE_COUNT: 4, "horaemeta_topology_type": "dynamic"}},
         nodes={"*": REMOTE},
     ),
     Case(
@@ -177,12 +177,12 @@ CLUSTER_WIDE = [
     *(
         Case(
             "members that disagree: " + variable,
-            {"members.disagree": META, **others},
-            [variable, "%s on meta1, meta3" % usual, "%s on meta2" % other],
-            members={"meta2": {variable: other}},
+            {"members.disagree": META, **more_findings},
+            [variable, "%s on meta1, meta3" % default, "%s on meta2" % changed],
+            members={"meta2": {variable: changed}},
         )
-        for variable, usual, other, others in (
-            (COUNT, 3, 4, {"count.static": {"meta2"}}),
+        for variable, default, changed, more_findings in (
+            (NODE_COUNT, 3, 4, {"count.static": {"meta2"}}),
             ("horaemeta_default_cluster_shard_total", 8, 16, {}),
             ("horaemeta_topology_type", "static", "dynamic", {}),
             ("horaemeta_default_cluster_name", "defaultCluster", "other", {}),
@@ -231,19 +231,19 @@ CLUSTER_WIDE = [
         members={"*": {"horaemeta_default_cluster_shard_total": 0}},
     ),
     Case(
-        "cluster names of the two sides",
+        "members and data nodes with different cluster names",
         {"names.cluster": {"db2"}},
         ["'defaultCluster'", "'other' on db2", "horaedb_cluster_name"],
         nodes={"db2": {"horaedb_cluster_name": "other"}},
     ),
     Case(
-        "cluster name of a node's environment",
+        "another cluster name in the data nodes' environment",
         {"names.cluster": DB},
         ["'defaultCluster'", "'other' on db1, db2, db3", "horaedb_environment['CLUSTER_NAME']"],
         nodes={"*": {"horaedb_environment": {"CLUSTER_NAME": "other"}}},
     ),
     Case(
-        "root paths of the two sides",
+        "members and data nodes with different root paths",
         {"names.root": {"db1"}},
         ["'/horaedb'", "'/ceresdb' on db1", "horaedb_etcd_root_path"],
         nodes={"db1": {"horaedb_etcd_root_path": "/ceresdb"}},
@@ -267,7 +267,7 @@ CLUSTER_WIDE = [
         nodes={"*": {"horaedb_meta_endpoint": "direct"}},
     ),
     Case(
-        "one member's URL, which is direct too",
+        "one member's URL as the endpoint",
         {"endpoint.direct": DB},
         ["http://192.0.2.12:2379"],
         nodes={"*": {"horaedb_meta_endpoint": "http://192.0.2.12:2379/"}},
@@ -302,14 +302,14 @@ CLUSTER_WIDE = [
         nodes={"db2": meta_client(meta_addr="http://meta1.example.com:2379")},
     ),
     Case(
-        "a shard lock below HoraeDB's least",
+        "a shard lock TTL below HoraeDB's minimum",
         {"lock.ttl": {"db1"}},
         ["14", "15", "horaedb_settings.cluster_deployment.etcd_client.shard_lock_lease_ttl_sec"],
         nodes={"db1": etcd_client(shard_lock_lease_ttl_sec=14)},
     ),
     *(
         Case(
-            "a lease that is no duration: %s" % lease,
+            "an invalid lease duration: %s" % lease,
             {"lease.duration": {"db3"}},
             ["'%s'" % lease, "horaedb_settings.cluster_deployment.meta_client.lease"],
             nodes={"db3": meta_client(lease=lease)},
@@ -317,7 +317,7 @@ CLUSTER_WIDE = [
         for lease in (3, "3S", "1s2m", "3 s", "s")
     ),
     Case(
-        "a lease as long as HoraeMeta's patience",
+        "a lease as long as HoraeMeta's timeout",
         {"lease.long": {"db2"}},
         ["10s", "6.7 s", "3.3 s", "horaedb_settings.cluster_deployment.meta_client.lease"],
         nodes={"db2": meta_client(lease="10s")},
@@ -329,11 +329,11 @@ CASES = UNREADABLE + CLUSTER_WIDE + PLACEMENT
 
 # Inventories that are valid, even if they look unusual.
 ACCEPTED = [
-    Case("three and three", {}),
-    Case("count and ports as texts, as -e gives them", {}, members={"*": {COUNT: "3", "horaemeta_http_port": "8080"}}),
-    Case("one of each on one host", {}, start=STANDALONE),
+    Case("three members and three data nodes", {}),
+    Case("count and ports as strings from -e", {}, members={"*": {NODE_COUNT: "3", "horaemeta_http_port": "8080"}}),
+    Case("standalone", {}, start=STANDALONE),
     Case(
-        "one of each on one host, by loopback", {}, start=({"one": {"ansible_host": "127.0.0.1"}}, {"one": {"ansible_host": "127.0.0.1"}})
+        "standalone on loopback", {}, start=({"one": {"ansible_host": "127.0.0.1"}}, {"one": {"ansible_host": "127.0.0.1"}})
     ),
     Case("one host that binds to loopback", {}, start=STANDALONE, nodes={"one": {"horaedb_bind_addr": "127.0.0.1"}}),
     Case("direct with one member", {}, start=STANDALONE, nodes={"one": {"horaedb_meta_endpoint": "direct"}}),
@@ -349,34 +349,34 @@ ACCEPTED = [
     Case("no ansible_host: the inventory name", {}, nodes={"db1": {"ansible_host": None}}),
     Case("a load balancer", {}, nodes={"*": {"horaedb_meta_endpoint": "http://meta.example.com:2379"}}),
     Case("dynamic with remote storage", {}, members={"*": {"horaemeta_topology_type": "dynamic"}}, nodes={"*": REMOTE}),
-    Case("dynamic with a smaller count", {}, members={"*": {COUNT: 2, "horaemeta_topology_type": "dynamic"}}, nodes={"*": REMOTE}),
+    Case("dynamic with a smaller count", {}, members={"*": {NODE_COUNT: 2, "horaemeta_topology_type": "dynamic"}}, nodes={"*": REMOTE}),
     Case("as many shards as nodes", {}, members={"*": {"horaemeta_default_cluster_shard_total": 3}}),
     Case(
-        "the least lock and the longest quiet lease",
+        "the minimum lock TTL and the longest lease without a warning",
         {},
         nodes={"*": etcd_client(shard_lock_lease_ttl_sec=15), "db1": meta_client(lease="9s999ms")},
     ),
-    Case("the cluster's name changed on both sides' own", {}, nodes={"*": {"horaedb_cluster_name": "defaultCluster"}}),
+    Case("an explicit matching cluster name", {}, nodes={"*": {"horaedb_cluster_name": "defaultCluster"}}),
     Case(
-        "WAL and store in directories of their own", {}, nodes={"*": {"horaedb_wal": {"type": "Local", "data_dir": "/var/lib/horaedb/wal"}}}
+        "separate WAL and store directories", {}, nodes={"*": {"horaedb_wal": {"type": "Local", "data_dir": "/var/lib/horaedb/wal"}}}
     ),
     Case("a directory whose name only begins like /tmp", {}, nodes={"*": {"horaedb_data_dir": "/tmpfast/horaedb"}}),
     Case(
-        "neighbours, not nested",
+        "sibling directories with a common prefix",
         {},
         start=STANDALONE,
         members={"one": {"horaemeta_data_dir": "/srv/horae"}},
         nodes={"one": {"horaedb_data_dir": "/srv/horaedb"}},
     ),
     Case(
-        "a disk for the data alone, and logs and configuration that both daemons of a host have in one place",
+        "a dedicated data disk, shared log and configuration directories",
         {},
         start=STANDALONE,
         members={"one": {"horaemeta_log_dir": "/var/log/horae", "horaemeta_config_dir": "/etc/horae"}},
         nodes={"one": {"horaedb_data_dir": "/mnt", "horaedb_log_dir": "/var/log/horae", "horaedb_config_dir": "/etc/horae"}},
     ),
     Case("a data node's logs in its data directory", {}, nodes={"*": {"horaedb_log_dir": "/var/lib/horaedb/log"}}),
-    Case("logs on the disk of the homes", {}, nodes={"*": {"horaedb_log_dir": "/home/logs/horaedb"}}),
-    Case("the proxy's port where no proxy is", {}, start=STANDALONE, nodes={"one": {"horaedb_http_port": 12379}}),
+    Case("logs under /home", {}, nodes={"*": {"horaedb_log_dir": "/home/logs/horaedb"}}),
+    Case("the proxy's port on a host without a proxy", {}, start=STANDALONE, nodes={"one": {"horaedb_http_port": 12379}}),
     Case("a removed key that the model doesn't need", {}, nodes={"*": {"horaedb_settings": {"tracing": None}}}),
 ]

@@ -15,8 +15,8 @@ from tests.unit.helpers.model_inventory import DB, META, Case, check, good
 
 FIREWALL, TLS = {"horaedb_cluster_firewall": True}, certificate.variables()
 USERS = {"horaedb_users": {"app": "canary"}}
-ACCEPTED = {"horaedb_client_protocols": ["http"]}
-OWN_FILE = {"horaedb_settings": {"server": {"auth": {"enable": True, "auth_type": "file", "source": "/etc/horaedb/users"}}}}
+HTTP_ONLY = {"horaedb_client_protocols": ["http"]}
+CUSTOM_USERS_FILE = {"horaedb_settings": {"server": {"auth": {"enable": True, "auth_type": "file", "source": "/etc/horaedb/users"}}}}
 
 
 def topology_with(variables):
@@ -25,7 +25,10 @@ def topology_with(variables):
 
 def findings(variables, on_db2=None):
     topology = topology_with(variables)
-    values = {host: {**access_rules.VARIABLES, "horaedb_users": {}, "horaedb_settings": {}, **variables, **((on_db2 or {}) if host == "db2" else {})} for host in topology.hosts}
+    values = {
+        host: {**access_rules.VARIABLES, "horaedb_users": {}, "horaedb_settings": {}, **variables, **((on_db2 or {}) if host == "db2" else {})}
+        for host in topology.hosts
+    }
     return access_rules.problems(topology, values)
 
 
@@ -34,15 +37,15 @@ def findings(variables, on_db2=None):
     [
         ({}, {}, ()),
         ({**FIREWALL, **TLS, "horaedb_users": {"app": {"password": "canary, ä: x"}}, "horaedb_clients": ["192.0.2.0/24", "2001:db8::1"]}, {}, ()),
-        ({**ACCEPTED, "horaedb_users": {"a,b": "canary"}}, {"users.value": DB}, ["'a,...'", "comma"]),
-        ({**ACCEPTED, "horaedb_users": {"app:canary": None}}, {"users.value": DB}, ["'app:...'", "colon"]),
-        ({**ACCEPTED, "horaedb_users": {"app": "canary\nroot,x"}}, {"users.value": DB}, ["control"]),
-        ({**ACCEPTED, "horaedb_users": {"app": 1234}}, {"users.value": DB}, ["quotes"]),
-        ({**ACCEPTED, "horaedb_users": {"app": ""}}, {"users.value": DB}, ["empty"]),
-        ({**ACCEPTED, "horaedb_users": {"app": {"password": "canary", "role": "reader"}}}, {"users.value": DB}, ["dictionary"]),
-        ({**ACCEPTED, **USERS, **OWN_FILE}, {"users.twice": DB}, ["horaedb_settings.server.auth"]),
+        ({**HTTP_ONLY, "horaedb_users": {"a,b": "canary"}}, {"users.value": DB}, ["'a,...'", "comma"]),
+        ({**HTTP_ONLY, "horaedb_users": {"app:canary": None}}, {"users.value": DB}, ["'app:...'", "colon"]),
+        ({**HTTP_ONLY, "horaedb_users": {"app": "canary\nroot,x"}}, {"users.value": DB}, ["control"]),
+        ({**HTTP_ONLY, "horaedb_users": {"app": 1234}}, {"users.value": DB}, ["quotes"]),
+        ({**HTTP_ONLY, "horaedb_users": {"app": ""}}, {"users.value": DB}, ["empty"]),
+        ({**HTTP_ONLY, "horaedb_users": {"app": {"password": "canary", "role": "reader"}}}, {"users.value": DB}, ["dictionary"]),
+        ({**HTTP_ONLY, **USERS, **CUSTOM_USERS_FILE}, {"users.twice": DB}, ["horaedb_settings.server.auth"]),
         (USERS, {"users.plain": DB}, ["horaedb_tls_certificate"]),
-        ({**OWN_FILE, **TLS}, {"users.plain": DB}, ["horaedb_cluster_firewall"]),
+        ({**CUSTOM_USERS_FILE, **TLS}, {"users.plain": DB}, ["horaedb_cluster_firewall"]),
         *(
             ({**FIREWALL, "horaedb_cluster_administrators": [source]}, {"firewall.source": DB | META}, ["horaedb_cluster_administrators"])
             for source in ("admin.example.com", "192.0.2.7/24", "192.0.2.256", "fe80::1%} accept")
@@ -70,15 +73,15 @@ def test_findings_name_the_variable_and_no_secret(variables, expected, words):
 
 
 def test_all_data_nodes_need_the_same_users():
-    check(findings({**ACCEPTED, **USERS}, {"horaedb_users": {"app": "other"}}), {"users.differ": ["db2"]}, ["db1"])
-    assert findings({**ACCEPTED, **USERS}, {"horaedb_users": {"app": {"password": "canary"}}}) == []
+    check(findings({**HTTP_ONLY, **USERS}, {"horaedb_users": {"app": "other"}}), {"users.differ": ["db2"]}, ["db1"])
+    assert findings({**HTTP_ONLY, **USERS}, {"horaedb_users": {"app": {"password": "canary"}}}) == []
 
 
 @pytest.mark.parametrize("content", [b"", b"app,canary\n\n", b"canary\n", b"app,\xff"])
 def test_a_users_file_that_horaedb_rejects_is_refused(content):
     with pytest.raises(ValueError, match=r"line \d|UTF-8") as error:
         users.parse_file(content)
-    check(access_rules.wrong_users_file(topology_with(OWN_FILE), {"db1": str(error.value)}), {"users.file": ["db1"]}, ["/etc/horaedb/users"])
+    check(access_rules.wrong_users_file(topology_with(CUSTOM_USERS_FILE), {"db1": str(error.value)}), {"users.file": ["db1"]}, ["/etc/horaedb/users"])
 
 
 def test_the_users_file_is_sorted_and_can_be_parsed_again():
@@ -92,7 +95,8 @@ def test_authentication_is_on_only_with_users():
 
 
 @pytest.mark.parametrize(
-    ("hosts", "is_running", "expected"), [({"db1": True}, False, {"firewall.limit": ["db1"]}), ({"db1": True}, True, {}), ({"db1": True, "db2": False}, False, {})]
+    ("hosts", "is_running", "expected"),
+    [({"db1": True}, False, {"firewall.limit": ["db1"]}), ({"db1": True}, True, {}), ({"db1": True, "db2": False}, False, {})],
 )
 def test_a_limited_run_is_refused_if_firewalls_may_hide_the_cluster(hosts, is_running, expected):
     check(access_rules.limited_run(good(), hosts, is_running), expected, ["--limit"] if expected else [])

@@ -24,4 +24,4 @@ def test_a_wrong_file_is_refused_with_its_name(tmp_path: pathlib.Path, text: str
     [finding] = wrong_assignment(good(), str(tmp_path / "a.json"))
     assert finding.rule == "repair.assignment" and str(tmp_path / "a.json") in finding.what
     [finding] = wrong_assignment(good(), str(tmp_path / "missing.json"))
-    assert finding.rule == "repair.assignment"
+    assert finding.rule == "repair.assignment" and str(tmp_path / "missing.json") in finding.what

@@ -30,7 +30,7 @@ def free_port() -> int:
             return port
 
 
-def run(command: str) -> dict[str, Any]:
+def run_command(command: str) -> dict[str, Any]:
     return dict(connections.parse(subprocess.run(command, shell=True, check=True, capture_output=True, text=True).stdout))
 
 
@@ -45,7 +45,7 @@ def topology() -> Topology:
 
 
 def connect(topology: Topology, host: str, held: dict[str, list[int]], listening: tuple[str, ...] = ()) -> list[str]:
-    return list(run(connections.connect_command(sys.executable, topology, host, held, listening))["reasons"])
+    return list(run_command(connections.connect_command(sys.executable, topology, host, held, listening))["reasons"])
 
 
 def is_free(port: int) -> bool:
@@ -66,13 +66,16 @@ def wait_until_free(ports: list[int], seconds: float = 5) -> bool:
 def test_each_host_tests_the_daemon_ports_that_it_uses() -> None:
     """Data nodes don't test the members' peer ports."""
     cluster = good()
-    assert len(required_connections(cluster, "meta1")) == 3 * 3 + 3 * 2 and len(required_connections(cluster, "db1")) == 3 * 2 + 3 * 2
+    node_ports = [(node.host, port) for node in cluster.nodes for port in (5440, 8831)]
+    for host, member_ports in (("meta1", (2379, 2380, 8080)), ("db1", (2379, 8080))):
+        expected = [(member.host, port) for member in cluster.members for port in member_ports] + node_ports
+        assert sorted((connection.host, connection.port) for connection in required_connections(cluster, host)) == sorted(expected)
 
 
 def test_ports_are_held_until_every_caller_has_connected(topology: Topology) -> None:
     """The hosts don't have to run at the same time. After a successful test, the ports must be free for the daemons."""
     [node] = topology.nodes
-    listening = run(connections.listen_command(sys.executable, topology, node.host, ["meta1", node.host]))
+    listening = run_command(connections.listen_command(sys.executable, topology, node.host, ["meta1", node.host]))
     ports = sorted([node.grpc_port, node.http_port])
     assert sorted(listening["held"]) == ports and listening["taken"] == {}
     assert connect(topology, "meta1", {node.host: ports}) == ["", ""]
@@ -92,7 +95,7 @@ def test_a_new_listener_replaces_the_previous_one(topology: Topology) -> None:
     """Otherwise the next run finds the ports in use after a failed test."""
     [node] = topology.nodes
     for _run in range(2):
-        assert run(connections.listen_command(sys.executable, topology, node.host, ["meta1"]))["taken"] == {}
+        assert run_command(connections.listen_command(sys.executable, topology, node.host, ["meta1"]))["taken"] == {}
     connect(topology, "meta1", {node.host: [node.grpc_port, node.http_port]})
     assert wait_until_free([node.grpc_port, node.http_port])
 
@@ -101,7 +104,7 @@ def test_ports_are_free_soon_after_a_failed_test(topology: Topology) -> None:
     """A blocked host never connects, but the next command needs the daemons' ports."""
     [node] = topology.nodes
     ports = [node.grpc_port, node.http_port]
-    run(connections.listen_command(sys.executable, topology, node.host, ["meta1", "blocked"]))
+    run_command(connections.listen_command(sys.executable, topology, node.host, ["meta1", "blocked"]))
     connect(topology, "meta1", {node.host: ports})
     assert wait_until_free(ports, connection_probe.IDLE + 10)
 
@@ -109,7 +112,7 @@ def test_ports_are_free_soon_after_a_failed_test(topology: Topology) -> None:
 def test_a_port_in_use_is_reported_with_its_process(topology: Topology) -> None:
     [node] = topology.nodes
     with socket.create_server(("0.0.0.0", node.grpc_port)):
-        listening = run(connections.listen_command(sys.executable, topology, node.host, []))
+        listening = run_command(connections.listen_command(sys.executable, topology, node.host, []))
     assert listening == {"held": [], "taken": {str(node.grpc_port): "pid %d (%s)" % (os.getpid(), pathlib.Path("/proc/self/comm").read_text().strip())}}
 
 
@@ -121,7 +124,7 @@ def test_a_stopped_daemon_does_not_count_as_a_blocked_connection(topology: Topol
 
 
 @pytest.fixture
-def other_end(request: pytest.FixtureRequest) -> Iterator[int]:
+def greeting_server(request: pytest.FixtureRequest) -> Iterator[int]:
     """A server that sends the greeting of the host in `request.param`, and no long answer."""
     with socket.create_server(("127.0.0.1", 0)) as server:
 
@@ -137,11 +140,11 @@ def other_end(request: pytest.FixtureRequest) -> Iterator[int]:
 
 
 @pytest.mark.parametrize(
-    ("other_end", "reason"), [("db1", connection_probe.SMALL_PACKETS), ("db2", connection_probe.OTHER_HOST + "db2")], indirect=["other_end"]
+    ("greeting_server", "reason"), [("db1", connection_probe.SMALL_PACKETS), ("db2", connection_probe.OTHER_HOST + "db2")], indirect=["greeting_server"]
 )
-def test_a_missing_long_answer_or_a_wrong_host_is_reported(other_end: int, reason: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_long_answer_or_a_wrong_host_is_reported(greeting_server: int, reason: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(connection_probe, "ANSWER_TIMEOUT", 1.0)
-    assert connection_probe.connect("meta1", [["db1", "127.0.0.1", other_end, True]]) == [reason]
+    assert connection_probe.connect("meta1", [["db1", "127.0.0.1", greeting_server, True]]) == [reason]
 
 
 def test_a_timeout_on_the_hosts_own_address_is_reported_as_not_local(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -159,49 +162,49 @@ GRPC = Connection("db2", "192.0.2.99", 8831, "HoraeDB's gRPC", "horaedb_server_a
 HTTP = Connection("db2", "192.0.2.22", 5440, "HoraeDB's HTTP API", "horaedb_address")
 
 
-def result(*failed: tuple[Connection, str], taken: dict[str, str] | None = None) -> dict[str, Any]:
-    return {"tried": 15, "unreached": [dict(vars(connection), why=why) for connection, why in failed], "taken": taken or {}, "address": "192.0.2.22"}
+def probe_result(*failed: tuple[Connection, str], taken: dict[str, str] | None = None) -> dict[str, Any]:
+    return {"tried": 15, "unreached": [dict(vars(connection), why=reason) for connection, reason in failed], "taken": taken or {}, "address": "192.0.2.22"}
 
 
 @pytest.mark.parametrize(
-    ("tested", "found"),
+    ("results", "expected"),
     [
-        ({"db1": result(), "db2": result()}, []),
+        ({"db1": probe_result(), "db2": probe_result()}, []),
         # All hosts fail, and the host itself doesn't have the address.
         (
-            {"db1": result((GRPC, connection_probe.NO_ANSWER)), "db2": result((GRPC, connection_probe.NOT_LOCAL))},
+            {"db1": probe_result((GRPC, connection_probe.NO_ANSWER)), "db2": probe_result((GRPC, connection_probe.NOT_LOCAL))},
             [("connection.address", ("db2",), ["horaedb_server_addr", "192.0.2.99", "192.0.2.22"])],
         ),
-        ({"db1": result((GRPC, connection_probe.OTHER_HOST + "db3"))}, [("connection.address", ("db2",), ["horaedb_server_addr", "db3"])]),
+        ({"db1": probe_result((GRPC, connection_probe.OTHER_HOST + "db3"))}, [("connection.address", ("db2",), ["horaedb_server_addr", "db3"])]),
         (
-            {"db1": result((HTTP, connection_probe.NO_ANSWER)), "db2": result()},
+            {"db1": probe_result((HTTP, connection_probe.NO_ANSWER)), "db2": probe_result()},
             [("connection.blocked", ("db2",), ["db1", "5440", "firewall-cmd", "ufw"])],
         ),
-        ({"db1": result((HTTP, connection_probe.SMALL_PACKETS))}, [("connection.blocked", ("db2",), ["MTU"])]),
-        ({"db1": result((HTTP, connection_probe.UNKNOWN_NAME))}, [("connection.blocked", ("db2",), ["DNS"])]),
-        ({"db1": result(taken={"8831": "pid 7 (nc)"})}, [("connection.port", ("db1",), ["8831", "pid 7 (nc)"])]),
+        ({"db1": probe_result((HTTP, connection_probe.SMALL_PACKETS))}, [("connection.blocked", ("db2",), ["MTU"])]),
+        ({"db1": probe_result((HTTP, connection_probe.UNKNOWN_NAME))}, [("connection.blocked", ("db2",), ["DNS"])]),
+        ({"db1": probe_result(taken={"8831": "pid 7 (nc)"})}, [("connection.port", ("db1",), ["8831", "pid 7 (nc)"])]),
     ],
 )
-def test_connection_results_get_the_expected_findings(tested: dict[str, Any], found: list[tuple[str, tuple[str, ...], list[str]]]) -> None:
-    findings = connection_rules.problems(tested)
-    assert [(actual.rule, actual.hosts) for actual in findings] == [(rule, hosts) for rule, hosts, _values in found]
-    for finding, (_rule, _hosts, values) in zip(findings, found):
+def test_connection_results_get_the_expected_findings(results: dict[str, Any], expected: list[tuple[str, tuple[str, ...], list[str]]]) -> None:
+    findings = connection_rules.problems(results)
+    assert [(actual.rule, actual.hosts) for actual in findings] == [(rule, hosts) for rule, hosts, _values in expected]
+    for finding, (_rule, _hosts, values) in zip(findings, expected):
         assert [value for value in values if value not in finding.what + finding.change] == []
 
 
 def test_hosts_with_the_same_blocked_ports_share_one_finding() -> None:
     """Otherwise a firewall on a hundred hosts produces a hundred lines."""
     others = [replace(HTTP, host=host) for host in ("db3", "db4")]
-    tested = {"db1": result(*((connection, connection_probe.NO_ANSWER) for connection in (HTTP, *others)))}
-    [finding] = connection_rules.problems(tested)
+    results = {"db1": probe_result(*((connection, connection_probe.NO_ANSWER) for connection in (HTTP, *others)))}
+    [finding] = connection_rules.problems(results)
     assert finding.hosts == ("db2", "db3", "db4")
 
 
 @pytest.mark.parametrize(("down", "in_run", "refused"), [(["meta3"], [], False), (["meta3"], ["meta3"], True), ([], [], True)])
 def test_a_dead_host_can_be_excluded(down, in_run, refused):
     failed = {"host": "meta3", "address": "192.0.2.13", "port": 2379, "variable": "horaemeta_address", "why": "no answer"}
-    tested = {"meta1": {"unreached": [failed]}, **{host: {"unreached": []} for host in in_run}}
-    assert bool(connection_rules.problems(tested, down)) is refused
+    results = {"meta1": {"unreached": [failed]}, **{host: {"unreached": []} for host in in_run}}
+    assert bool(connection_rules.problems(results, down)) is refused
 
 
 def test_a_daemon_that_just_exited_is_not_a_port_conflict(monkeypatch: pytest.MonkeyPatch) -> None:

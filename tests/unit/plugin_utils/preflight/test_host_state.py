@@ -27,12 +27,12 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_sta
 
 from tests.unit.helpers.model_inventory import check, good
 from tests.unit.plugin_utils.preflight.host_cases import ACCEPTED, CASES, HostCase
-from tests.unit.plugin_utils.preflight.live_cases import RUNS, state
+from tests.unit.plugin_utils.preflight.live_cluster import RUNNING_CONFIGS, state
 
 PYTHON = "/usr/bin/python3"
 
 
-def run(member_paths: Sequence[pathlib.Path], node_paths: Sequence[pathlib.Path], python: str = sys.executable) -> HostState:
+def inspect_host(member_paths: Sequence[pathlib.Path], node_paths: Sequence[pathlib.Path], python: str = sys.executable) -> HostState:
     text = script(python, [str(path) for path in member_paths], [str(path) for path in node_paths])
     shell = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=True, timeout=30)
     assert shell.stderr == ""
@@ -56,7 +56,7 @@ def test_a_suitable_host_has_no_findings(values: Mapping[str, Any]) -> None:
 
 
 def test_the_script_reports_correct_facts_about_this_machine(tmp_path: pathlib.Path) -> None:
-    host_state = run([], [tmp_path])
+    host_state = inspect_host([], [tmp_path])
     assert host_state.python == sys.version_info[:2]
     assert host_state.uid == int(subprocess.run(["id", "-u"], capture_output=True, text=True, check=True).stdout)
     assert host_state.architecture == os.uname().machine
@@ -66,13 +66,13 @@ def test_the_script_reports_correct_facts_about_this_machine(tmp_path: pathlib.P
 
 
 def test_the_shell_script_detects_a_missing_python(tmp_path: pathlib.Path) -> None:
-    host_state = run([], [], python=str(tmp_path / "no python here"))
+    host_state = inspect_host([], [], python=str(tmp_path / "no python here"))
     assert [finding.rule for finding in problems(host_state, PYTHON) if finding.rule == "host.python"] == ["host.python"]
 
 
 def test_data_is_detected_in_any_of_the_directories(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "second dir" / "store" / "1" / "2.sst", "rows")
-    host_state = run([tmp_path / "none"], [tmp_path / "none", tmp_path / "second dir"])
+    host_state = inspect_host([tmp_path / "none"], [tmp_path / "none", tmp_path / "second dir"])
     assert (host_state.member_holds, host_state.node_holds) == (False, True)
 
 
@@ -80,7 +80,7 @@ def test_data_behind_a_symlink_is_detected(tmp_path: pathlib.Path) -> None:
     """If a data directory that links to another disk counted as empty, members without data would start a new cluster over it."""
     write(tmp_path / "a disk" / "store" / "1" / "2.sst", "rows")
     (tmp_path / "horaedb").symlink_to(tmp_path / "a disk")
-    assert run([], [tmp_path / "horaedb"]).node_holds
+    assert inspect_host([], [tmp_path / "horaedb"]).node_holds
 
 
 def test_the_script_reports_owner_emptiness_and_target_of_each_directory(tmp_path: pathlib.Path) -> None:
@@ -95,7 +95,7 @@ def test_the_script_reports_owner_emptiness_and_target_of_each_directory(tmp_pat
 
 def test_member_data_does_not_count_as_data_node_data(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "etcd" / "member" / "snap" / "db", "metadata")
-    host_state = run([tmp_path / "etcd"], [])
+    host_state = inspect_host([tmp_path / "etcd"], [])
     assert (host_state.member_holds, host_state.node_holds) == (True, False)
 
 
@@ -113,48 +113,48 @@ TABLE = "/horaedb/v1/cluster/%020d/schema/%020d/table/%020d"
         ([RECORD], True),
     ],
 )
-@pytest.mark.parametrize("place", ["etcd/member/snap/db", "wal/0000000000000000-0000000000000000.wal", "etcd/member/wal/0.wal"])
-def test_user_tables_or_a_record_mark_a_member_as_used(place: str, contents: list[str], used: bool, tmp_path: pathlib.Path) -> None:
+@pytest.mark.parametrize("file_name", ["etcd/member/snap/db", "wal/0000000000000000-0000000000000000.wal", "etcd/member/wal/0.wal"])
+def test_user_tables_or_a_record_mark_a_member_as_used(file_name: str, contents: list[str], used: bool, tmp_path: pathlib.Path) -> None:
     """The metadata of a cluster that has tables, or was verified, must never be recreated."""
     write(tmp_path / "etcd" / "member" / "snap" / "other", "x")
-    write(tmp_path / place, "\0".join(["\x12\x04head", *contents, "\x00" * 100]))
-    assert run([tmp_path / "etcd"], []).member_used is used
+    write(tmp_path / file_name, "\0".join(["\x12\x04head", *contents, "\x00" * 100]))
+    assert inspect_host([tmp_path / "etcd"], []).member_used is used
 
 
 def test_replaced_data_are_not_in_use(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "replaced-20261223T080000Z" / "wal" / "1", "rows")
-    assert not run([], [tmp_path]).node_holds
+    assert not inspect_host([], [tmp_path]).node_holds
 
 
 def test_an_interrupted_restore_is_detected(tmp_path: pathlib.Path) -> None:
     """If site.yml ignored it, new tables would get the ids and rows of lost tables."""
-    assert not run([tmp_path / "etcd"], []).restored
+    assert not inspect_host([tmp_path / "etcd"], []).restored
     (tmp_path / UNFINISHED).touch()
-    assert run([tmp_path / "none" / "etcd", tmp_path / "etcd"], []).restored
+    assert inspect_host([tmp_path / "none" / "etcd", tmp_path / "etcd"], []).restored
 
 
 def test_caches_traces_and_empty_files_are_not_data(tmp_path: pathlib.Path) -> None:
     for name in ("cache/sst_cache/a", "sst_cache/b", "tracing/c"):
         write(tmp_path / name, "not data")
     write(tmp_path / "wal" / "empty", "")
-    assert not run([], [tmp_path]).node_holds
+    assert not inspect_host([], [tmp_path]).node_holds
 
 
 def test_a_data_directory_may_be_called_cache(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "cache" / "wal" / "segment", "rows")
-    assert run([], [tmp_path / "cache"]).node_holds
+    assert inspect_host([], [tmp_path / "cache"]).node_holds
 
 
 def test_a_path_is_never_executed_as_a_command(tmp_path: pathlib.Path) -> None:
     trap = tmp_path / "trap"
-    run([tmp_path / ("'; touch %s; echo '" % trap)], [tmp_path / ("$(touch %s)" % trap)])
+    inspect_host([tmp_path / ("'; touch %s; echo '" % trap)], [tmp_path / ("$(touch %s)" % trap)])
     assert not trap.exists()
 
 
-@pytest.mark.parametrize("answer", ["", "sudo: a password is required\n", "uid=0\n", "uid=root\nnode_holds=no\n"])
-def test_unexpected_output_raises_a_value_error(answer: str) -> None:
+@pytest.mark.parametrize("output", ["", "sudo: a password is required\n", "uid=0\n", "uid=root\nnode_holds=no\n"])
+def test_unexpected_output_raises_a_value_error(output: str) -> None:
     with pytest.raises(ValueError):
-        parse("db1", answer)
+        parse("db1", output)
 
 
 def test_a_login_banner_around_the_output_is_ignored() -> None:
@@ -180,9 +180,20 @@ def test_the_script_reports_the_running_configuration_without_secrets(tmp_path: 
             '[server]\nhttp_port = %d\nname = "x"\n\n[analytic.storage.object_store]\ntype = "Local"\ndata_dir = "/srv/a = b"\nkey_secret = "canary"\n\n' % port
             + tomli_w.dumps({"cluster_deployment": {"etcd_client": {"server_addrs": ["192.0.2.11:2379", "192.0.2.12:2379"], "root_path": "/horaedb"}}}),
         )
-    unit = write(tmp_path / "horaedb.service", "[Service]\nEnvironmentFile=%s/staged/environment\nReadWritePaths=/srv/keeper\nEnvironmentFile=/etc/theirs\n" % generations)
-    members = "".join("    server meta%d 192.0.2.1%d:2379 check port 8080 on-marked-up x\n    server etcd-meta%d 192.0.2.1%d:2379 backup\n" % (n, n, n, n) for n in (1, 2))
-    haproxy = [sys.executable, "-c", "import time; time.sleep(60)", "-f", str(write(tmp_path / "haproxy.cfg", "frontend horaemeta\n    bind 127.0.0.1:12379\n" + members))]
+    unit = write(
+        tmp_path / "horaedb.service",
+        "[Service]\nEnvironmentFile=%s/staged/environment\nReadWritePaths=/srv/keeper\nEnvironmentFile=/etc/theirs\n" % generations,
+    )
+    members = "".join(
+        "    server meta%d 192.0.2.1%d:2379 check port 8080 on-marked-up x\n    server etcd-meta%d 192.0.2.1%d:2379 backup\n" % (n, n, n, n) for n in (1, 2)
+    )
+    haproxy = [
+        sys.executable,
+        "-c",
+        "import time; time.sleep(60)",
+        "-f",
+        str(write(tmp_path / "haproxy.cfg", "frontend horaemeta\n    bind 127.0.0.1:12379\n" + members)),
+    ]
     with subprocess.Popen(["sleep", "60"], env={"HORAE_GENERATION": "running"}) as process, subprocess.Popen(haproxy) as proxy:
         # systemd prints the properties in an order of its own choosing.
         systemctl_output = "MainPID=0\nId=horaemeta.service\nActiveState=inactive\n\nMainPID=%d\nId=horaedb.service\nActiveState=active\n" % process.pid
@@ -267,14 +278,14 @@ def test_an_unreachable_host_finding_explains_when_limit_can_be_used() -> None:
 
 def test_a_node_keeps_its_former_port_until_it_is_restarted() -> None:
     runs = {"horaedb": {"server.http_port": "5439"}}
-    nodes = with_former_places(good(), {"db1": RUNS["db1"], "db2": runs, "db3": {}}).nodes
+    nodes = with_former_places(good(), {"db1": RUNNING_CONFIGS["db1"], "db2": runs, "db3": {}}).nodes
     assert [(node.former_http_port, node.http.former) for node in nodes] == [(0, ""), (5439, "http://192.0.2.22:5439"), (0, "")]
 
 
-NEW = {"http-port": "8080", "client-urls": "http://0.0.0.0:2379,http://0.0.0.0:2389", "advertise-client-urls": "http://192.0.2.12:2379"}
-FORMER = {"http-port": "8079", "client-urls": "http://0.0.0.0:2389", "advertise-client-urls": "http://192.0.2.12:2389"}
-KNOW = {"cluster_deployment.etcd_client.server_addrs": '["192.0.2.11:2379", "192.0.2.12:2389"]'}
-KNOW_NEW = {"cluster_deployment.etcd_client.server_addrs": '["192.0.2.11:2379", "192.0.2.12:2379", "192.0.2.12:23891"]'}
+NEW_PORTS = {"http-port": "8080", "client-urls": "http://0.0.0.0:2379,http://0.0.0.0:2389", "advertise-client-urls": "http://192.0.2.12:2379"}
+FORMER_PORTS = {"http-port": "8079", "client-urls": "http://0.0.0.0:2389", "advertise-client-urls": "http://192.0.2.12:2389"}
+USES_FORMER_PORT = {"cluster_deployment.etcd_client.server_addrs": '["192.0.2.11:2379", "192.0.2.12:2389"]'}
+USES_NEW_PORT = {"cluster_deployment.etcd_client.server_addrs": '["192.0.2.11:2379", "192.0.2.12:2379", "192.0.2.12:23891"]'}
 # The proxy's own port happens to equal the member's former port.
 PROXIED = {"cluster_deployment.etcd_client.server_addrs": '["127.0.0.2:2389",]', "asks": '192.0.2.11:2379","192.0.2.12:2389",'}
 PROXIED_NEW = {**PROXIED, "asks": '192.0.2.11:2379","192.0.2.12:2379",'}
@@ -283,13 +294,20 @@ PROXIED_NEW = {**PROXIED, "asks": '192.0.2.11:2379","192.0.2.12:2379",'}
 @pytest.mark.parametrize(
     ("member", "nodes", "former"),
     [
-        pytest.param({}, {"db1": KNOW}, (0, ""), id="it doesn't run"),
-        pytest.param(FORMER, {"db1": KNOW}, (8079, "http://192.0.2.12:2389"), id="it runs with the former ones"),
-        pytest.param(NEW, {"db1": KNOW, "db2": KNOW_NEW, "db3": KNOW_NEW}, (0, "http://192.0.2.12:2389"), id="a data node knows no other"),
-        pytest.param(NEW, {"db1": KNOW_NEW, "db2": KNOW_NEW, "db3": {}}, (0, ""), id="none does any more"),
-        pytest.param(NEW, {"db1": KNOW_NEW, "db2": KNOW_NEW}, (0, "http://192.0.2.12:2389"), id="one isn't in this run"),
-        pytest.param(NEW, {"db1": KNOW_NEW, "db2": PROXIED, "db3": KNOW_NEW}, (0, "http://192.0.2.12:2389"), id="a proxy knows no other"),
-        pytest.param(NEW, {"db1": PROXIED_NEW, "db2": PROXIED_NEW, "db3": KNOW_NEW}, (0, ""), id="no proxy does any more"),
+        pytest.param({}, {"db1": USES_FORMER_PORT}, (0, ""), id="the member is stopped"),
+        pytest.param(FORMER_PORTS, {"db1": USES_FORMER_PORT}, (8079, "http://192.0.2.12:2389"), id="the member runs with the former ports"),
+        pytest.param(
+            NEW_PORTS,
+            {"db1": USES_FORMER_PORT, "db2": USES_NEW_PORT, "db3": USES_NEW_PORT},
+            (0, "http://192.0.2.12:2389"),
+            id="a data node has only the former port",
+        ),
+        pytest.param(NEW_PORTS, {"db1": USES_NEW_PORT, "db2": USES_NEW_PORT, "db3": {}}, (0, ""), id="no data node uses the former port"),
+        pytest.param(NEW_PORTS, {"db1": USES_NEW_PORT, "db2": USES_NEW_PORT}, (0, "http://192.0.2.12:2389"), id="a data node is outside the run"),
+        pytest.param(
+            NEW_PORTS, {"db1": USES_NEW_PORT, "db2": PROXIED, "db3": USES_NEW_PORT}, (0, "http://192.0.2.12:2389"), id="a proxy has only the former port"
+        ),
+        pytest.param(NEW_PORTS, {"db1": PROXIED_NEW, "db2": PROXIED_NEW, "db3": USES_NEW_PORT}, (0, ""), id="no proxy uses the former port"),
     ],
 )
 def test_a_member_keeps_its_former_ports_while_they_may_be_used(member: dict[str, str], nodes: dict[str, dict[str, str]], former: tuple[int, str]) -> None:
@@ -305,11 +323,11 @@ def test_the_member_id_is_read_from_the_head_of_etcds_wal(tmp_path: pathlib.Path
     log = tmp_path / "wal" / "0000000000000000-0000000000000000.wal"
     log.parent.mkdir()
     log.write_bytes(bytes.fromhex(head.replace(" ", "")) + bytes(200))
-    assert run([tmp_path / "etcd"], []).member_id == 0xFCDE8FD7EBA485E9
+    assert inspect_host([tmp_path / "etcd"], []).member_id == 0xFCDE8FD7EBA485E9
     log.write_bytes(b"\xff" * 200)
-    assert run([tmp_path / "etcd"], []).member_id == 0
+    assert inspect_host([tmp_path / "etcd"], []).member_id == 0
     log.write_bytes(b"")
-    assert run([tmp_path / "etcd"], []).member_id == 0
+    assert inspect_host([tmp_path / "etcd"], []).member_id == 0
 
 
 def test_directories_of_running_daemons_are_normalised() -> None:

@@ -16,14 +16,14 @@ CLUSTER = {"horaemeta": "horaemeta", "horaedb": "horaedb"}
 GROUPS = {"all": ["m1", "d1", "x"], "horaemeta": ["m1"], "horaedb": ["d1"]}
 
 
-def of_variables(*names: str) -> list[tuple[str, str]]:
+def variable_findings(*names: str) -> list[tuple[str, str]]:
     findings = inventory_rules.problems({"d1": names}, GROUPS, CLUSTER)
     assert {finding.rule for finding in findings} <= {"inventory.variable"}
     return [(finding.what, finding.change) for finding in findings]
 
 
 @pytest.mark.parametrize(
-    ("name", "meant"),
+    ("name", "suggestion"),
     [
         ("horaedb_porst", None),
         ("horeadb_data_dir", "horaedb_data_dir"),
@@ -37,35 +37,37 @@ def of_variables(*names: str) -> list[tuple[str, str]]:
         ("Horaemeta_Address", "horaemeta_address"),
     ],
 )
-def test_a_misspelt_variable_gets_the_nearest_name_as_a_suggestion(name: str, meant: str | None) -> None:
-    [(what, change)] = of_variables(name)
-    assert name in what
-    assert change.startswith("Did you mean %s?" % meant if meant else "Did you mean horaedb_")
+def test_a_misspelt_variable_gets_the_nearest_name_as_a_suggestion(name: str, suggestion: str | None) -> None:
+    [(message, change)] = variable_findings(name)
+    assert name in message
+    assert change.startswith("Did you mean %s?" % suggestion if suggestion else "Did you mean horaedb_")
 
 
 def test_a_custom_variable_with_a_reserved_prefix_gets_no_suggestion() -> None:
-    [(_what, change)] = of_variables("horaedb_zzzzzzzzzzzzzzzzz")
+    [(_what, change)] = variable_findings("horaedb_zzzzzzzzzzzzzzzzz")
     assert "horaedb_" in change and "Did you mean" not in change
 
 
-@pytest.mark.parametrize("name", ["horae", "my_horaedb_port", "hostname", "monitoring_horaedb", "horaedb_result", "site_name", "mysql_port", "HORAE_TEST", "shards"])
+@pytest.mark.parametrize(
+    "name", ["horae", "my_horaedb_port", "hostname", "monitoring_horaedb", "horaedb_result", "site_name", "mysql_port", "HORAE_TEST", "shards"]
+)
 def test_unrelated_variables_are_ignored(name: str) -> None:
-    assert of_variables(name) == []
+    assert variable_findings(name) == []
 
 
 def test_every_variable_of_the_collection_is_accepted() -> None:
-    assert of_variables(*inventory_rules.known_variables()) == []
+    assert variable_findings(*inventory_rules.known_variables()) == []
 
 
-@pytest.mark.parametrize("letters", ["exchanged", "lost"])
-def test_every_swapped_or_missing_letter_is_detected(letters: str) -> None:
+@pytest.mark.parametrize("typo", ["swapped", "missing"])
+def test_every_swapped_or_missing_letter_is_detected(typo: str) -> None:
     """If ALIKE is too high, a typo before the first underscore goes unnoticed."""
     known_names, missed = inventory_rules.known_variables(), []
     for name in sorted(known_names):
         for index in range(1, len(name) - 1):
-            misspelt = name[:index] + (name[index + 1] + name[index] + name[index + 2 :] if letters == "exchanged" else name[index + 1 :])
+            misspelt = name[:index] + (name[index + 1] + name[index] + name[index + 2 :] if typo == "swapped" else name[index + 1 :])
             # An unknown name with one of the collection's prefixes is always reported, even if it resembles no known name.
-            if not misspelt.startswith(inventory_rules.PREFIXES) and misspelt not in known_names and not of_variables(misspelt):
+            if not misspelt.startswith(inventory_rules.PREFIXES) and misspelt not in known_names and not variable_findings(misspelt):
                 missed.append(misspelt)
     assert missed == []
 
@@ -102,7 +104,9 @@ def test_the_default_group_name_is_ignored_if_custom_groups_are_set() -> None:
     assert inventory_rules.problems({}, groups, {"horaemeta": "tsdb_meta", "horaedb": "tsdb"}) == []
 
 
-@pytest.mark.parametrize(("name", "refused"), [("linear", 0), ("ansible.builtin.linear", 0), ("debug", 0), ("mitogen_linear", 0), ("free", 1), ("host_pinned", 1)])
+@pytest.mark.parametrize(
+    ("name", "refused"), [("linear", 0), ("ansible.builtin.linear", 0), ("debug", 0), ("mitogen_linear", 0), ("free", 1), ("host_pinned", 1)]
+)
 def test_the_free_and_host_pinned_strategies_are_refused(name: str, refused: int) -> None:
     assert [finding.rule for finding in run_rules.strategy(name)] == ["run.strategy"] * refused
 
@@ -143,7 +147,7 @@ def test_a_value_that_ansible_has_cut_off_is_refused() -> None:
         assert (finding.rule, finding.hosts) == ("inventory.cut-off", ()) and "apt-get --yes upgrade" in finding.change
 
 
-def inventory_of(folder: pathlib.Path, **files: str) -> InventoryManager:
+def load_inventory(folder: pathlib.Path, **files: str) -> InventoryManager:
     """Write an inventory and load it. `files` maps file names to contents; in a name, __ stands for / and _yml for .yml."""
     for name, text in files.items():
         path = folder / name.replace("__", "/").replace("_yml", ".yml").replace("_ini", ".ini")
@@ -157,13 +161,15 @@ HOSTS = "horaedb: {hosts: {db1: }}\n"
 
 def test_hooks_and_certificates_may_be_in_the_inventory_directory(tmp_path: pathlib.Path) -> None:
     """Release 0.5.0 recommends this location for hooks."""
-    inventory = inventory_of(tmp_path, hosts_yml=HOSTS, hooks__drain_yml="---\n# Drain it.\n\n- name: Drain\n  debug:\n", tls__key="-----BEGIN PRIVATE KEY-----\n")
+    inventory = load_inventory(
+        tmp_path, hosts_yml=HOSTS, hooks__drain_yml="---\n# Drain it.\n\n- name: Drain\n  debug:\n", tls__key="-----BEGIN PRIVATE KEY-----\n"
+    )
     assert inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"]) == []
 
 
 def test_an_inventory_file_that_ansible_could_not_read_is_refused(tmp_path: pathlib.Path) -> None:
     """Otherwise a static cluster would be created without the hosts of that file."""
-    inventory = inventory_of(tmp_path, hosts_yml=HOSTS, more__good_yml=HOSTS, more__bad_ini="[horaedb]\ndb4 ansible_host=192.0.2.24 ; new\n")
+    inventory = load_inventory(tmp_path, hosts_yml=HOSTS, more__good_yml=HOSTS, more__bad_ini="[horaedb]\ndb4 ansible_host=192.0.2.24 ; new\n")
     [finding] = inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"])
     assert finding.rule == "inventory.unread" and str(tmp_path / "more" / "bad.ini") in finding.what
 
@@ -180,18 +186,18 @@ def test_an_inventory_file_that_ansible_could_not_read_is_refused(tmp_path: path
 def test_the_encoding_of_an_unread_file_is_named(tmp_path: pathlib.Path, text: str, encoding: str, word: str) -> None:
     """A byte order mark becomes part of the first host's name, so the host loses its address."""
     (tmp_path / ("hosts.ini" if text.startswith(("[", "db1")) else "hosts.yml")).write_text(text, encoding=encoding)
-    [finding] = inventory_rules.unread_file(inventory_of(tmp_path))
+    [finding] = inventory_rules.unread_file(load_inventory(tmp_path))
     assert word in finding.change
 
 
 def test_a_relative_path_and_a_list_of_hosts_are_read(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    inventory_of(tmp_path, hosts_yml=HOSTS)
+    load_inventory(tmp_path, hosts_yml=HOSTS)
     monkeypatch.chdir(tmp_path)
     assert inventory_rules.unread_file(InventoryManager(DataLoader(), ["./hosts.yml", "db1,db2"])) == []
 
 
 def test_a_comment_after_a_byte_order_mark_is_harmless(tmp_path: pathlib.Path) -> None:
-    assert inventory_rules.unread_file(inventory_of(tmp_path, hosts_ini="\ufeff# ours\n[horaedb]\ndb1\n")) == []
+    assert inventory_rules.unread_file(load_inventory(tmp_path, hosts_ini="\ufeff# ours\n[horaedb]\ndb1\n")) == []
 
 
 @pytest.mark.parametrize(
@@ -210,7 +216,7 @@ def test_a_comment_after_a_byte_order_mark_is_harmless(tmp_path: pathlib.Path) -
 )
 def test_variables_that_ansible_ignores_are_refused(tmp_path: pathlib.Path, files: dict[str, str], refused: list[str]) -> None:
     """Otherwise a variable is reported as missing although the operator sees it in a file. Files without the collection's variables are accepted."""
-    inventory = inventory_of(tmp_path, hosts_yml=HOSTS + "others: {hosts: {x: }}\n", **files)
+    inventory = load_inventory(tmp_path, hosts_yml=HOSTS + "others: {hosts: {x: }}\n", **files)
     findings = inventory_rules.file_problems(inventory, inventory.get_groups_dict(), ["db1"])
     assert [finding.rule for finding in findings] == ["inventory.hidden"] * len(refused)
     assert all(name in finding.what for name, finding in zip(refused, findings))

@@ -17,15 +17,15 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs i
 
 from tests.unit.helpers.model_inventory import with_defaults
 
-ROLE = {name: role for role in (*MEMBER_ROLES, *NODE_ROLES) for name in options(role)}
-OPTIONS = {**{name: options(role)[name] for name, role in ROLE.items()}, **INPUTS}
-ODD = (
+ROLE_BY_OPTION = {name: role for role in (*MEMBER_ROLES, *NODE_ROLES) for name in options(role)}
+OPTIONS = {**{name: options(role)[name] for name, role in ROLE_BY_OPTION.items()}, **INPUTS}
+ODD_VALUES = (
     *(None, "", "120", "120\n", "yes", "y", "30s", "nan", "infinity", "a b", "a # b", "a\nb", "\x00", "%d", "/srv//x/"),
     *(float("nan"), float("inf"), -1, 0, 1.5, 10**30, True, 202410, datetime.date(2024, 10, 1)),
     *(["a"], [None], {"a": None}, {"a": "b\n"}, {"a": float("nan")}, {"a": [{"b": None}]}),
 )
 # For each type: whether the roles can use an accepted value after applying their filter.
-PASSED = {
+IS_USABLE = {
     "int": lambda value: 0 <= int(value) < 2**31,
     "float": lambda value: 0 <= float(value) < 2**31,
     "bool": lambda value: to_bool(value) in (True, False),
@@ -36,17 +36,17 @@ PASSED = {
 
 
 def findings(name: str, value: Any) -> list[str]:
-    return [finding.what for finding in option_findings(ROLE.get(name, ""), name, OPTIONS[name], {"one": value})]
+    return [finding.what for finding in option_findings(ROLE_BY_OPTION.get(name, ""), name, OPTIONS[name], {"one": value})]
 
 
 @pytest.mark.parametrize("name", OPTIONS)
 def test_every_odd_value_is_usable_or_refused(name: str) -> None:
     """A check must not raise an exception, or accept a value that fails later on a host."""
-    for value in ODD:
+    for value in ODD_VALUES:
         messages = findings(name, value)
-        assert all(name in what for what in messages), messages
+        assert all(name in message for message in messages), messages
         if not messages and value is not None:
-            assert PASSED.get(OPTIONS[name]["type"], lambda passed: isinstance(passed, (str, int)))(value), value
+            assert IS_USABLE.get(OPTIONS[name]["type"], lambda accepted_value: isinstance(accepted_value, (str, int)))(value), value
 
 
 @pytest.mark.parametrize(
@@ -104,14 +104,14 @@ def test_a_value_is_accepted_or_refused(name: str, value: Any, refused: bool) ->
     ],
 )
 def test_a_finding_contains_no_secret(name: str, value: Any) -> None:
-    [what] = findings(name, value)
-    assert "canary" not in what and "2024" not in what
+    [message] = findings(name, value)
+    assert "canary" not in message and "2024" not in message
 
 
-@pytest.mark.parametrize("name", ROLE)
+@pytest.mark.parametrize("name", ROLE_BY_OPTION)
 def test_ansible_accepts_what_the_check_accepts(name: str) -> None:
     """Otherwise Ansible's role validation could refuse a value on the second host, after the first host was restarted."""
-    accepted = [value for value in ODD if not findings(name, value)]
+    accepted = [value for value in ODD_VALUES if not findings(name, value)]
     spec = {name: {key: value for key, value in OPTIONS[name].items() if key in ("type", "default", "elements")}}
     assert {str(value): errors for value in accepted if (errors := ArgumentSpecValidator(spec).validate({name: value}).error_messages)} == {}
 
@@ -120,7 +120,7 @@ def test_no_rule_raises_on_odd_values() -> None:
     """An exception would hide the findings about all other variables."""
     rng = random.Random(1)
     for _round in range(100):
-        changes = {name: rng.choice(ODD) for name in rng.sample(sorted(ROLE), 3)}
+        changes = {name: rng.choice(ODD_VALUES) for name in rng.sample(sorted(ROLE_BY_OPTION), 3)}
         members = with_defaults({"m1": {"ansible_host": "192.0.2.1"}}, {"*": changes}, MEMBER_ROLES)
         nodes = with_defaults({"d1": {"ansible_host": "192.0.2.2"}}, {"*": changes}, NODE_ROLES)
         built = build(members, nodes)

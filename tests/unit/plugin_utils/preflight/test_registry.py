@@ -16,7 +16,7 @@ ROOT = pathlib.Path(__file__).parents[4]
 IDS = [rule.id for rule in registry.RULES]
 
 
-def made(source: str) -> Iterator[str]:
+def defined_rule_ids(source: str) -> Iterator[str]:
     """Yield the ids of the rules that the source code defines."""
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "rule":
@@ -24,20 +24,20 @@ def made(source: str) -> Iterator[str]:
             yield str(node.args[0].value)
 
 
-def named(text: str, rule_id: str) -> bool:
+def has_rule_id(text: str, rule_id: str) -> bool:
     """Return whether the text contains the whole id, in any quotes. `store.key` doesn't match `store.key_id` or `store.key()`."""
     return rule_id in text and re.search(r"(?<![\w./%%-])%s(?![\w(-]|\.\w)" % re.escape(rule_id), text) is not None
 
 
-def texts(*places: str) -> dict[str, str]:
-    files = [path for place in places for path in ([ROOT / place] if (ROOT / place).is_file() else sorted((ROOT / place).rglob("*")))]
+def read_files(*paths: str) -> dict[str, str]:
+    files = [path for place in paths for path in ([ROOT / place] if (ROOT / place).is_file() else sorted((ROOT / place).rglob("*")))]
     return {str(path.relative_to(ROOT)): path.read_text(encoding="utf-8") for path in files if path.suffix in (".py", ".yml", ".md", ".j2")}
 
 
 def test_every_rule_is_in_the_registry_once() -> None:
     """Detects a rule in a file that the registry doesn't import, and two rules with the same id."""
-    sources = {name: text for name, text in texts("plugins").items() if name.endswith(".py") and not name.endswith("model/finding.py")}
-    assert sorted(rule_id for text in sources.values() for rule_id in made(text)) == sorted(IDS)
+    sources = {name: text for name, text in read_files("plugins").items() if name.endswith(".py") and not name.endswith("model/finding.py")}
+    assert sorted(rule_id for text in sources.values() for rule_id in defined_rule_ids(text)) == sorted(IDS)
 
 
 def test_every_rule_is_documented_once_with_its_severity() -> None:
@@ -51,8 +51,8 @@ def test_every_rule_is_documented_once_with_its_severity() -> None:
 
 
 def test_every_rule_has_a_test() -> None:
-    test_sources = "".join(text for name, text in texts("tests/unit", "molecule/guards").items())
-    assert [rule_id for rule_id in IDS if not named(test_sources, rule_id)] == []
+    test_sources = "".join(text for name, text in read_files("tests/unit", "molecule/guards").items())
+    assert [rule_id for rule_id in IDS if not has_rule_id(test_sources, rule_id)] == []
 
 
 def test_host_model_and_live_rules_each_have_a_dedicated_case() -> None:

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import run_rules
 
 from tests.unit.helpers.model_inventory import good
-from tests.unit.plugin_utils.preflight.live_cases import states
+from tests.unit.plugin_utils.preflight.live_cluster import states
 
 
 @pytest.mark.parametrize("change", [{"former_http_port": 5441}, {"former_name": "192.0.2.21:8832"}, {}], ids=str)

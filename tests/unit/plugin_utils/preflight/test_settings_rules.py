@@ -14,13 +14,13 @@ from tests.unit.helpers.guarded import judged, of
 from tests.unit.plugin_utils.preflight import wrong_settings
 from tests.unit.plugin_utils.preflight.wrong_settings import CASES
 
-by_name = pytest.mark.parametrize(("side", "variables", "expected"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
+for_each_case = pytest.mark.parametrize(("group", "variables", "expected"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
 
 
-@by_name
-def test_each_wrong_setting_is_found(side: str, variables: dict[str, Any], expected: list[tuple[str, str]]) -> None:
+@for_each_case
+def test_each_wrong_setting_is_found(group: str, variables: dict[str, Any], expected: list[tuple[str, str]]) -> None:
     """The last word of a finding is the variable to change. No finding contains a secret."""
-    findings = of(side, variables)
+    findings = of(group, variables)
     assert [(finding.rule, finding.change.rstrip(".").rpartition(" ")[2]) for finding in findings] == expected
     assert "canary" not in str(findings) and "12345678" not in str(findings)
 

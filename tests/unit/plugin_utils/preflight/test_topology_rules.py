@@ -13,24 +13,24 @@ from tests.unit.plugin_utils.preflight.static_cases import ACCEPTED, CASES, UNRE
 WARNINGS = {rule.id for rule in registry.RULES if rule.severity == WARNING}
 
 
-def judged(case: Case) -> list[Finding]:
+def findings_of(case: Case) -> list[Finding]:
     built = case.built()
     return built.explained(built.unreadable or model_rules.findings(model_rules.TOPOLOGY, built.topology))
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_an_invalid_inventory_gets_the_expected_findings(case: Case) -> None:
-    check(judged(case), case.found, case.words)
+    check(findings_of(case), case.found, case.words)
 
 
 @pytest.mark.parametrize("case", ACCEPTED, ids=str)
 def test_a_valid_inventory_has_no_findings(case: Case) -> None:
-    assert [finding.sentence() for finding in judged(case)] == []
+    assert [finding.sentence() for finding in findings_of(case)] == []
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_only_warnings_let_the_run_continue(case: Case) -> None:
-    assert {finding.rule for finding in judged(case)} - {finding.rule for finding in errors(judged(case))} == set(case.found) & WARNINGS
+    assert {finding.rule for finding in findings_of(case)} - {finding.rule for finding in errors(findings_of(case))} == set(case.found) & WARNINGS
 
 
 @pytest.mark.parametrize("case", UNREADABLE, ids=str)
@@ -40,7 +40,7 @@ def test_no_rule_raises_on_an_unreadable_value(case: Case) -> None:
 
 
 def test_several_mistakes_are_reported_together() -> None:
-    findings = judged(
+    findings = findings_of(
         Case(
             "three mistakes",
             {},
@@ -53,14 +53,14 @@ def test_several_mistakes_are_reported_together() -> None:
 
 def test_loopback_is_for_one_host_only() -> None:
     two_hosts = Case("two hosts", {}, start=({"meta": {"ansible_host": "127.0.0.1"}}, {"db": {"ansible_host": "192.0.2.21"}}))
-    check(judged(two_hosts), {"members.advertise": {"meta"}}, ["'http://127.0.0.1:2379'", "horaemeta_address"])
-    assert judged(Case("one host", {}, start=STANDALONE, nodes={"one": {"horaedb_server_addr": "localhost"}})) == []
+    check(findings_of(two_hosts), {"members.advertise": {"meta"}}, ["'http://127.0.0.1:2379'", "horaemeta_address"])
+    assert findings_of(Case("one host", {}, start=STANDALONE, nodes={"one": {"horaedb_server_addr": "localhost"}})) == []
 
 
 @pytest.mark.parametrize("table", ["type: S3\nkey_secret: canary\n", ["canary"], 1234567])
 def test_a_non_dictionary_value_is_refused_without_being_printed(table: object) -> None:
     """A dictionary that was encrypted as a whole arrives as a string that contains secrets."""
     for settings in ({"horaedb_object_store": table}, {"horaedb_settings": {"analytic": {"wal": table}}}):
-        [message, *_others] = [finding.sentence() for finding in judged(Case("", {}, nodes={"db1": settings}))]
+        [message, *_others] = [finding.sentence() for finding in findings_of(Case("", {}, nodes={"db1": settings}))]
         assert "db1: horaedb_" in message and "not a dictionary" in message and "canary" not in message and "1234567" not in message
         assert ("Ansible Vault" in message) == isinstance(table, str)

@@ -8,18 +8,18 @@ from typing import Any
 Variables = dict[str, Any]
 
 
-def _at(path: str, value: Any) -> Any:
+def _nested(path: str, value: Any) -> Any:
     for step in reversed(path.split(".")):
         value = {step: value}
     return value
 
 
 def settings(path: str, value: Any) -> Variables:
-    return {"horaedb_settings": _at(path, value)}
+    return {"horaedb_settings": _nested(path, value)}
 
 
 def meta_settings(path: str, value: Any) -> Variables:
-    return {"horaemeta_settings": _at(path, value)}
+    return {"horaemeta_settings": _nested(path, value)}
 
 
 def environment(**values: Any) -> Variables:
@@ -150,7 +150,7 @@ _ROWS = [
     ),
     ("default-http-port", meta_settings("default-http-port", 8080), [("settings.unknown", "horaemeta_settings['default-http-port']")]),
     ("a port out of range", settings("tracing.console", {"port": 70000}), [("settings.value", "horaedb_settings.tracing.console.port")]),
-    ("HoraeMeta's log level of another program", meta_settings("etcd-log.level", "warning"), [("settings.value", "horaemeta_settings['etcd-log'].level")]),
+    ("an invalid etcd log level", meta_settings("etcd-log.level", "warning"), [("settings.value", "horaemeta_settings['etcd-log'].level")]),
     ("HoraeMeta's log level in the environment", meta_environment(LEVEL="warning"), [("environment.value", "horaemeta_environment['LEVEL']")]),
     ("HoraeMeta's key in another case", meta_settings("Http-Port", 8080), [("settings.unknown", "horaemeta_settings['Http-Port']")]),
     (
@@ -160,7 +160,7 @@ _ROWS = [
     ),
     ("a rule without its type", settings("limiter.rules", [{}]), [("settings.missing", "horaedb_settings.limiter.rules[0].type")]),
     (
-        "auth half written",
+        "auth is incomplete",
         settings("server.auth", {"enable": False}),
         [
             ("settings.missing", "horaedb_settings.server.auth.auth_type"),
@@ -168,28 +168,28 @@ _ROWS = [
         ],
     ),
     (
-        "route_cache half written",
+        "route_cache is incomplete",
         settings("server.route_cache", {"enable": True, "ttl": "5s", "tti": "5s"}),
         [("settings.missing", "horaedb_settings.server.route_cache.capacity")],
     ),
     (
-        "wal_encode half written",
+        "wal_encode is incomplete",
         settings("analytic.wal_encode", {"format": "Columnar"}),
         [("settings.missing", "horaedb_settings.analytic.wal_encode.num_bytes_compress_threshold")],
     ),
     ("console without its port", settings("tracing.console", {}), [("settings.missing", "horaedb_settings.tracing.console.port")]),
     (
-        "compression half written",
+        "compression is incomplete",
         settings("server.remote_client.compression", {"method": "Zstd"}),
         [("settings.missing", "horaedb_settings.server.remote_client.compression.compress_min_length")],
     ),
     (
-        "an object store's timeout half written",
+        "an object store's timeout is incomplete",
         settings("analytic.storage.object_store.timeout", {"timeout": "10s"}),
         [("settings.missing", "horaedb_object_store.timeout.io_timeout")],
     ),
     (
-        "an object store's http half written",
+        "an object store's http is incomplete",
         store(http={"timeout": "60s"}),
         [
             ("settings.missing", "horaedb_object_store.http.pool_max_idle_per_host"),
@@ -211,8 +211,8 @@ _ROWS = [
     ("a secret that is a number", store(key_secret=12345678), [("settings.value", "horaedb_object_store.key_secret")]),
     ("a region for Aliyun", {"horaedb_object_store": {**S3, "type": "Aliyun"}}, [("settings.unknown", "horaedb_object_store.region")]),
     ("a bucket for Local", {"horaedb_object_store": {"type": "Local", "bucket": "b"}}, [("settings.unknown", "horaedb_object_store.bucket")]),
-    ("a store in small letters", store(type="s3"), [("settings.value", "horaedb_object_store.type")]),
-    ("a WAL that is none", {"horaedb_wal": {"type": "Redis"}}, [("settings.value", "horaedb_wal.type")]),
+    ("a lowercase store type", store(type="s3"), [("settings.value", "horaedb_object_store.type")]),
+    ("an unknown WAL type", {"horaedb_wal": {"type": "Redis"}}, [("settings.value", "horaedb_wal.type")]),
     ("RocksDB in a build without it", {"horaedb_wal": {"type": "RocksDB"}}, [("settings.value", "horaedb_wal.type")]),
     ("Kafka without brokers", {"horaedb_wal": {"type": "Kafka"}}, [("settings.missing", "horaedb_wal.kafka.client.boost_brokers")]),
     (
@@ -221,7 +221,7 @@ _ROWS = [
         [("settings.value", "horaedb_wal.kafka.client.boost_brokers")],
     ),
     (
-        "Kafka brokers as a text",
+        "Kafka brokers as a string",
         {"horaedb_wal": {"type": "Kafka", "kafka": {"client": {"boost_brokers": "kafka.example.com:9092"}}}},
         [("settings.value", "horaedb_wal.kafka.client.boost_brokers")],
     ),
@@ -246,7 +246,7 @@ _ROWS = [
         [("settings.value", "horaedb_wal.data_namespace.shard_num")],
     ),
     (
-        "a namespace's key of the other one",
+        "a data namespace key in the meta namespace",
         {"horaedb_wal": {**obkv()["horaedb_wal"], "meta_namespace": {"ttl": "1d"}}},
         [("settings.unknown", "horaedb_wal.meta_namespace.ttl")],
     ),
@@ -274,28 +274,32 @@ _ROWS = [
         {**settings(ETCD + "tls", TLS), **environment(ETCD_ADDRS="http://etcd.example.com:2379")},
         [("settings.together", "horaedb_environment['ETCD_ADDRS']")],
     ),
-    ("a cache that is no multiple", storage(disk_cache_capacity="100MiB"), [("settings.unwise", "horaedb_settings.analytic.storage.disk_cache_capacity")]),
     (
-        "a cache that is no multiple of its own pages",
+        "a cache size that isn't a multiple of the default page size",
+        storage(disk_cache_capacity="100MiB"),
+        [("settings.unwise", "horaedb_settings.analytic.storage.disk_cache_capacity")],
+    ),
+    (
+        "a cache size that isn't a multiple of a custom page size",
         storage(disk_cache_capacity="1GiB", disk_cache_page_size="3MiB"),
         [("settings.unwise", "horaedb_settings.analytic.storage.disk_cache_capacity")],
     ),
     (
-        "a lock that is looked at too seldom",
+        "a lock check interval that is too long",
         settings(ETCD + "shard_lock_lease_check_interval", "30s"),
         [("settings.together", "horaedb_settings.cluster_deployment.etcd_client.shard_lock_lease_check_interval")],
     ),
-    ("a key that nobody reads", settings("server.grpc_server_cq_count", 40), [("settings.unused", "horaedb_settings.server.grpc_server_cq_count")]),
+    ("an unused key", settings("server.grpc_server_cq_count", 40), [("settings.unused", "horaedb_settings.server.grpc_server_cq_count")]),
     (
-        "a table that nobody reads",
+        "an unused table",
         settings("analytic.remote_engine_client", {"max_retry": 7}),
         [("settings.unused", "horaedb_settings.analytic.remote_engine_client")],
     ),
     ("HoraeMeta's key with an underscore", meta_settings("lease_sec", 10), [("settings.unknown", "horaemeta_settings.lease_sec")]),
-    ("HoraeMeta's lease in words", meta_settings("lease-sec", "10s"), [("settings.value", "horaemeta_settings['lease-sec']")]),
+    ("HoraeMeta's lease with a unit", meta_settings("lease-sec", "10s"), [("settings.value", "horaemeta_settings['lease-sec']")]),
     ("HoraeMeta's key in a table", meta_settings("flow-limiter.limits", 1), [("settings.unknown", "horaemeta_settings['flow-limiter'].limits")]),
     ("HoraeMeta's flow limiter", meta_settings("flow-limiter.limit", -1), [("settings.value", "horaemeta_settings['flow-limiter'].limit")]),
-    ("HoraeMeta's flow limiter as a switch", meta_settings("flow-limiter", True), [("settings.value", "horaemeta_settings['flow-limiter']")]),
+    ("HoraeMeta's flow limiter as a boolean", meta_settings("flow-limiter", True), [("settings.value", "horaemeta_settings['flow-limiter']")]),
     ("HoraeMeta's log level", meta_settings("log.level", 3), [("settings.value", "horaemeta_settings.log.level")]),
     ("HoraeMeta's state", meta_settings("initial-cluster-state", "New"), [("settings.value", "horaemeta_settings['initial-cluster-state']")]),
     (
@@ -314,16 +318,20 @@ _ROWS = [
     ("HoraeMeta without the embedded etcd", meta_settings("enable-embed-etcd", False), [("settings.value", "horaemeta_settings['enable-embed-etcd']")]),
     ("files of an external etcd", meta_settings("etcd-ca-cert-path", "/c"), [("settings.unwise", "horaemeta_settings['etcd-ca-cert-path']")]),
     (
-        "HoraeMeta's own of HoraeDB's keys",
+        "a HoraeDB key in HoraeMeta's settings",
         meta_settings("cluster_deployment", {"mode": "WithMeta"}),
         [("settings.unknown", "horaemeta_settings.cluster_deployment")],
     ),
-    ("HoraeMeta's port as a text", meta_settings("http-port", "8080"), [("settings.value", "horaemeta_settings['http-port']")]),
+    ("HoraeMeta's port as a string", meta_settings("http-port", "8080"), [("settings.value", "horaemeta_settings['http-port']")]),
     ("a misspelt variable", environment(HORAEDB_SERVER_ADDRESS="192.0.2.1"), [("environment.unknown", "horaedb_environment['HORAEDB_SERVER_ADDRESS']")]),
-    ("a variable in small letters", environment(etcd_addrs="192.0.2.1:2379"), [("environment.unknown", "horaedb_environment['etcd_addrs']")]),
-    ("a variable that begins as the daemon's do", environment(HORAEDB_HTTP_PORT=5440), [("environment.unknown", "horaedb_environment['HORAEDB_HTTP_PORT']")]),
+    ("a lowercase variable", environment(etcd_addrs="192.0.2.1:2379"), [("environment.unknown", "horaedb_environment['etcd_addrs']")]),
     (
-        "a variable that has its daemon's name too many",
+        "an unknown variable with the daemon's prefix",
+        environment(HORAEDB_HTTP_PORT=5440),
+        [("environment.unknown", "horaedb_environment['HORAEDB_HTTP_PORT']")],
+    ),
+    (
+        "a variable with a superfluous daemon prefix",
         meta_environment(HORAEMETA_HTTP_PORT=8080),
         [("environment.unknown", "horaemeta_environment['HORAEMETA_HTTP_PORT']")],
     ),
@@ -339,19 +347,19 @@ _ROWS = [
         [("environment.value", "horaedb_environment['HORAEDB_MAX_INPUT_SSTABLE_SIZE']")],
     ),
     (
-        "true that HoraeDB can't read",
+        "a boolean that HoraeDB can't read",
         environment(HORAEDB_COMPACT_PICK_BY_SEQ="yes"),
         [("environment.value", "horaedb_environment['HORAEDB_COMPACT_PICK_BY_SEQ']")],
     ),
     (
-        "a variable beside one that the model refuses",
+        "an unknown variable together with an invalid address",
         environment(HORAEDB_SERVER_ADDR="192.0.2.21:8831", HORAEDB_DEFAULT_CATALOGUE="x"),
         [
             ("identity.address", "node"),
             ("environment.unknown", "horaedb_environment['HORAEDB_DEFAULT_CATALOGUE']"),
         ],
     ),
-    ("HoraeMeta's number in words", meta_environment(LEASE_SEC="10s"), [("environment.value", "horaemeta_environment['LEASE_SEC']")]),
+    ("HoraeMeta's lease with a unit in the environment", meta_environment(LEASE_SEC="10s"), [("environment.value", "horaemeta_environment['LEASE_SEC']")]),
     (
         "HoraeMeta's choice in the environment",
         meta_environment(INITIAL_CLUSTER_STATE="joined"),
@@ -368,7 +376,7 @@ _ROWS = [
         [("environment.unknown", "horaemeta_environment['AUTO-COMPACTION-MODE']")],
     ),
     (
-        "the same as it looks right",
+        "HoraeMeta's compaction mode in the environment, with underscores",
         meta_environment(AUTO_COMPACTION_MODE="periodic"),
         [("environment.unknown", "horaemeta_environment['AUTO_COMPACTION_MODE']")],
     ),
@@ -377,11 +385,11 @@ _ROWS = [
         meta_environment(ENABLE_EMBED_ETCD="0"),
         [("environment.value", "horaemeta_environment['ENABLE_EMBED_ETCD']")],
     ),
-    ("a version that is none", {"horaedb_version": "v2.1.0"}, [("settings.version", "horaedb_version")]),
-    ("a version that nobody knows", {"horaedb_version": "2.4.0"}, [("settings.schema", "2.1.0")]),
-    ("a version before all", {"horaemeta_version": "1.3.0"}, [("settings.schema", "2.1.0")]),
+    ("an invalid version", {"horaedb_version": "v2.1.0"}, [("settings.version", "horaedb_version")]),
+    ("a version newer than all schemas", {"horaedb_version": "2.4.0"}, [("settings.schema", "2.1.0")]),
+    ("a version older than all schemas", {"horaemeta_version": "1.3.0"}, [("settings.schema", "2.1.0")]),
     (
-        "a table before its time",
+        "a table that the version doesn't have yet",
         {"horaedb_version": "2.0.0", **settings("server.auth", {"enable": False, "auth_type": "file", "source": ""})},
         [
             ("settings.schema", "2.1.0"),

@@ -15,12 +15,12 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import read
 from tests.unit.helpers.cluster_world import World
 
 
-class Template:
+class FakeTemplar:
     def template(self, value: Any) -> Any:
         return value
 
 
-class Connection:
+class FakeConnection:
     def __init__(self, pipelining: bool) -> None:
         self.pipelining = pipelining
 
@@ -28,13 +28,13 @@ class Connection:
         return self.pipelining
 
 
-class Action:
+class FakeAction:
     """A fake action plugin that runs commands on this machine, without access to the collection."""
 
-    _templar = Template()
+    _templar = FakeTemplar()
 
     def __init__(self, pipelining: bool = True) -> None:
-        self._connection = Connection(pipelining)
+        self._connection = FakeConnection(pipelining)
         self.modules: list[tuple[str, dict[str, Any]]] = []
 
     def _low_level_execute_command(self, command: str, in_data: bytes) -> dict[str, Any]:
@@ -53,7 +53,7 @@ class Action:
 
 def test_the_fast_path_matches_the_module_without_the_collection_installed(world: World) -> None:
     """If a required file isn't sent, every playbook falls back to the module and reads the cluster twice."""
-    action, arguments = Action(), {"topology": world.topology.to_dict(), "journal": 3}
+    action, arguments = FakeAction(), {"topology": world.topology.to_dict(), "journal": 3}
     result = reading.read_cluster(action, arguments, {"ansible_python_interpreter": "echo Welcome; python3"})
     assert action.modules == []
     params = {name: arguments.get(name, spec.get("default")) for name, spec in options.LOOK.items()}
@@ -62,13 +62,13 @@ def test_the_fast_path_matches_the_module_without_the_collection_installed(world
 
 
 @pytest.mark.parametrize(
-    ("pipelining", "python", "options_"),
+    ("pipelining", "python", "overrides"),
     [(False, "", {}), (True, "/no/python", {}), (True, "echo hallo #", {}), (True, "echo 3 #", {}), (True, sys.executable, {"request_timeout": 0})],
-    ids=["not allowed", "no such Python", "something else answers", "a number answers", "a wrong option"],
+    ids=["no pipelining", "no such Python", "the output is not JSON", "the output is a number", "a wrong option"],
 )
-def test_the_module_runs_if_the_fast_path_fails(world: World, pipelining: bool, python: str, options_: dict[str, Any]) -> None:
+def test_the_module_runs_if_the_fast_path_fails(world: World, pipelining: bool, python: str, overrides: dict[str, Any]) -> None:
     """Any host that can run modules must be able to read its cluster, and an invalid option must not cause a traceback."""
-    action, arguments = Action(pipelining), {"topology": world.topology.to_dict(), **options_}
+    action, arguments = FakeAction(pipelining), {"topology": world.topology.to_dict(), **overrides}
     result = reading.read_cluster(action, arguments, {"ansible_python_interpreter": python})
     assert result["msg"] == "the module"
     assert action.modules == [("horaedb.cluster.cluster_info", arguments)]

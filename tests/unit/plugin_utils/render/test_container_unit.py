@@ -30,7 +30,7 @@ def unit(engine: str = "podman", **change: Any) -> str:
     return service_unit(**{**defaults, **change}, container=container)
 
 
-def words(text: str) -> list[str]:
+def exec_start_words(text: str) -> list[str]:
     joined = text.replace("\\\n", "")
     return next(line for line in joined.splitlines() if line.startswith("ExecStart=")).split()
 
@@ -43,25 +43,25 @@ def test_the_unit_matches_the_golden_file(engine: str) -> None:
 @pytest.mark.parametrize("engine", ["podman", "docker"])
 def test_the_container_runs_with_the_sandbox_options(engine: str) -> None:
     required_options = {"--cap-drop=all", "--security-opt=no-new-privileges", "--read-only", "--pull=never", "--rm", "--network=host"}
-    assert required_options <= set(words(unit(engine)))
-    assert "--volume=@dir@:@dir@:ro" in words(unit(engine))
+    assert required_options <= set(exec_start_words(unit(engine)))
+    assert "--volume=@dir@:@dir@:ro" in exec_start_words(unit(engine))
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
 def test_output_goes_only_to_the_log_file_of_the_unit(engine: str) -> None:
-    assert "--log-driver=none" in words(unit(engine)) and "StandardOutput=append:/var/log/horaedb/horaedb.log" in unit(engine)
+    assert "--log-driver=none" in exec_start_words(unit(engine)) and "StandardOutput=append:/var/log/horaedb/horaedb.log" in unit(engine)
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
 def test_the_upstream_entrypoint_is_bypassed(engine: str) -> None:
     """That entrypoint starts Grafana and makes the data accessible to all users."""
-    assert words(unit(engine))[-4:] == ["--entrypoint=/usr/bin/horaedb-server", "@image@", "--config", "@dir@/horaedb.toml"]
+    assert exec_start_words(unit(engine))[-4:] == ["--entrypoint=/usr/bin/horaedb-server", "@image@", "--config", "@dir@/horaedb.toml"]
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
 def test_environment_variables_are_passed_by_name_without_values(engine: str) -> None:
     text = unit(engine)
-    assert [word for word in words(text) if word.startswith("--env")] == ["--env=HORAE_GENERATION", "--env=A_SECRET", "--env=RUST_LOG"]
+    assert [word for word in exec_start_words(text) if word.startswith("--env")] == ["--env=HORAE_GENERATION", "--env=A_SECRET", "--env=RUST_LOG"]
     assert "EnvironmentFile=@dir@/environment" in text
 
 
@@ -69,11 +69,11 @@ def test_the_client_is_the_main_process_and_gets_the_signal_alone() -> None:
     for engine in service_container.ENGINES:
         lines = unit(engine).splitlines()
         assert "KillMode=mixed" in lines and "Type=exec" in lines and "Restart=always" in lines
-        assert not [line for line in lines if line.startswith(("User=", "NoNewPrivileges=", "PrivateUsers="))], "the client is root's"
+        assert not [line for line in lines if line.startswith(("User=", "NoNewPrivileges=", "PrivateUsers="))], "the client runs as root"
 
 
 def test_podman_keeps_the_daemon_among_the_processes_of_the_unit() -> None:
-    assert {"--cgroups=disabled", "--replace", "--sdnotify=ignore"} <= set(words(unit()))
+    assert {"--cgroups=disabled", "--replace", "--sdnotify=ignore"} <= set(exec_start_words(unit()))
 
 
 def test_podman_gets_the_open_file_limit_of_the_unit(tmp_path: pathlib.Path) -> None:
@@ -88,7 +88,7 @@ def test_podman_gets_the_open_file_limit_of_the_unit(tmp_path: pathlib.Path) -> 
 
 
 def test_docker_gets_the_limit_of_open_files() -> None:
-    assert "--ulimit=nofile=1234:1234" in words(unit("docker", limit_nofile=1234))
+    assert "--ulimit=nofile=1234:1234" in exec_start_words(unit("docker", limit_nofile=1234))
 
 
 def test_a_killed_docker_client_leaves_no_container_behind() -> None:
@@ -111,7 +111,7 @@ def test_extra_options_are_quoted_and_come_before_the_image() -> None:
 
 
 @pytest.mark.parametrize(
-    ("change", "says"),
+    ("change", "message"),
     [
         ({"container": {"engine": "rkt"}}, "there are: docker, podman"),
         ({"container": {"environment": ["A B"]}}, "environment variable"),
@@ -121,6 +121,6 @@ def test_extra_options_are_quoted_and_come_before_the_image() -> None:
         ({"writable": ["relative"]}, "can't be mounted"),
     ],
 )
-def test_values_that_the_shell_or_engine_would_misread_are_refused(change: dict[str, Any], says: str) -> None:
-    with pytest.raises(ValueError, match=re.escape(says)):
+def test_values_that_the_shell_or_engine_would_misread_are_refused(change: dict[str, Any], message: str) -> None:
+    with pytest.raises(ValueError, match=re.escape(message)):
         unit(**change)

@@ -52,11 +52,11 @@ def test_remote_storage_changes_only_its_own_tables() -> None:
     assert tomli_w.dumps(REMOTE_CONFIG) == tomli_w.dumps({**local, "analytic": REMOTE_CONFIG["analytic"]})
 
 
-@pytest.mark.parametrize("make", [horaemeta_config, horaedb_config])
-def test_a_host_of_the_other_group_is_refused(make: Any) -> None:
-    host = "db1" if make is horaemeta_config else "meta1"
+@pytest.mark.parametrize("render", [horaemeta_config, horaedb_config])
+def test_a_host_of_the_other_group_is_refused(render: Any) -> None:
+    host = "db1" if render is horaemeta_config else "meta1"
     with pytest.raises(ValueError, match=host):
-        make(good(), host)
+        render(good(), host)
 
 
 def test_the_archived_environment_matches_the_process_and_masks_passwords() -> None:

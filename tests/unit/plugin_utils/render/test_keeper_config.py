@@ -29,18 +29,18 @@ FILTERS = FilterModule().filters()
 SPEC = {"port": 12380, "silence": 2.5, "silence_locked": 6.0, "user": "k", "state_dir": "/var/lib/k", "log_dir": "/var/log/k"}
 
 
-def topology(members: int = 3, nodes: int = 3, **of_nodes: Any) -> Topology:
+def topology(members: int = 3, nodes: int = 3, **node_variables: Any) -> Topology:
     def hosts(prefix: str, count: int, roles: tuple[str, ...], **changes: Any) -> dict[str, dict[str, Any]]:
         base = {name: value for role in roles for name, value in defaults(role).items()}
         octet = 10 if prefix == "meta" else 20
         return {"%s%d" % (prefix, n): {**base, "ansible_host": "192.0.2.%d" % (octet + n), **changes} for n in range(1, count + 1)}
 
-    built = build(hosts("meta", members, MEMBER_ROLES), hosts("db", nodes, NODE_ROLES, **of_nodes))
+    built = build(hosts("meta", members, MEMBER_ROLES), hosts("db", nodes, NODE_ROLES, **node_variables))
     assert built.unreadable == []
     return built.topology
 
 
-def derived(model: Topology, **changes: Any) -> dict[str, Any]:
+def keeper_files(model: Topology, **changes: Any) -> dict[str, Any]:
     return dict(FILTERS["keeper_config"](model.to_dict(), "meta1", {**SPEC, **changes}))
 
 
@@ -55,7 +55,7 @@ def lease(duration: str) -> dict[str, Any]:
 @pytest.mark.parametrize("members", [1, 3])
 def test_the_keeper_can_read_the_generated_configuration(members: int) -> None:
     """The keeper and the filter must be changed together."""
-    settings = service.Settings.read(json.dumps(derived(topology(members))["config"]))
+    settings = service.Settings.read(json.dumps(keeper_files(topology(members))["config"]))
     assert settings.member.api.url == "http://192.0.2.11:8080" and len(settings.others) == members - 1
     assert settings.nodes["192.0.2.21:8831"].url == "http://192.0.2.21:5440"
     assert settings.lock_key == operation_lock.key("defaultCluster")
@@ -64,7 +64,7 @@ def test_the_keeper_can_read_the_generated_configuration(members: int) -> None:
 
 
 @pytest.mark.parametrize(
-    ("duration", "wanted", "got"),
+    ("duration", "requested", "expected"),
     [
         ("3s", (2.5, 6.0), (2.5, 6.0)),
         ("3s", (2.5, 60.0), (2.5, 6.0)),
@@ -75,24 +75,24 @@ def test_the_keeper_can_read_the_generated_configuration(members: int) -> None:
     ],
 )
 def test_silence_limits_stay_between_a_healthy_heartbeat_and_10_seconds(
-    duration: str, wanted: tuple[float, float], got: tuple[float, float]
+    duration: str, requested: tuple[float, float], expected: tuple[float, float]
 ) -> None:
     """A longer lease or a variable must not make the keeper act on healthy nodes, or only after the shards are gone."""
-    config = derived(topology(**lease(duration)), silence=wanted[0], silence_locked=wanted[1])["config"]
-    assert (config["silence"], config["silence_locked"]) == pytest.approx(got)
+    config = keeper_files(topology(**lease(duration)), silence=requested[0], silence_locked=requested[1])["config"]
+    assert (config["silence"], config["silence_locked"]) == pytest.approx(expected)
     service.Settings.read(json.dumps(config))
 
 
 def test_the_keeper_has_no_restart_unit_with_several_members() -> None:
     """With several members a move is enough, so the keeper must not be able to restart HoraeMeta."""
-    result = derived(topology())
+    result = keeper_files(topology())
     assert result["config"]["restart_file"] == ""
     assert set(units_of(result)) == {"horaedb-shard-keeper-kill.path", "horaedb-shard-keeper-kill.service"}
 
 
 def test_the_only_member_is_restarted_by_systemd() -> None:
     """The request file must be removed before the restart."""
-    result = derived(topology(1))
+    result = keeper_files(topology(1))
     lines = units_of(result)["horaedb-shard-keeper-restart.service"].splitlines()
     request = result["config"]["restart_file"]
     assert lines.index("ExecStartPre=/bin/rm -f " + request) < lines.index("ExecStart=/bin/systemctl try-restart horaemeta.service")
@@ -102,7 +102,7 @@ def test_the_only_member_is_restarted_by_systemd() -> None:
 @pytest.mark.parametrize("helper", ["restart", "kill"])
 def test_systemd_watches_the_request_file_and_removes_it_first(members: int, helper: str) -> None:
     """systemd must watch the path that the keeper creates, and must not repeat a request endlessly."""
-    result = derived(topology(members))
+    result = keeper_files(topology(members))
     units, request = units_of(result), result["config"][helper + "_file"]
     name = "horaedb-shard-keeper-%s" % helper
     if not request:
@@ -130,7 +130,7 @@ esac
 @pytest.mark.parametrize(("age", "killed"), [(10.0, True), (0.0, False), (None, False)])
 def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age: float | None, killed: bool) -> None:
     """A process that started after the request must survive. The signal must be SIGKILL, and a stopped member must not fail the unit."""
-    text = units_of(derived(topology()))["horaedb-shard-keeper-kill.service"].replace("\\\n", "")
+    text = units_of(keeper_files(topology()))["horaedb-shard-keeper-kill.service"].replace("\\\n", "")
     # Unescape the command as systemd does, and lower the minimum process age to the time that the test waits.
     command = next(line for line in text.splitlines() if line.startswith("ExecStart=")).split("=", 1)[1].replace("$$", "$")
     assert "-ge 300 ]" in command
@@ -160,9 +160,9 @@ def test_changed_helper_units_give_the_keeper_a_new_generation(monkeypatch: pyte
     """Otherwise systemd would keep the old units after an upgrade of the collection."""
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import keeper_config
 
-    before = derived(topology(1))["environment"]
+    before = keeper_files(topology(1))["environment"]
     monkeypatch.setattr(keeper_config, "KILL_REQUEST", "/run/elsewhere")
-    assert before and derived(topology(1))["environment"] != before
+    assert before and keeper_files(topology(1))["environment"] != before
 
 
 def test_a_host_without_a_member_gets_a_clear_error() -> None:
@@ -182,7 +182,7 @@ def test_the_unit_has_a_sandbox_and_resource_limits() -> None:
 
 def test_the_keeper_needs_only_python_3_8_and_the_standard_library() -> None:
     """It has to run on Debian 11's Python and on older versions."""
-    files = {file["name"][:-3]: file["content"] for file in derived(topology())["configs"] if file["name"].endswith(".py")}
+    files = {file["name"][:-3]: file["content"] for file in keeper_files(topology())["configs"] if file["name"].endswith(".py")}
     nodes = [node for source in files.values() for node in ast.walk(ast.parse(source, feature_version=(3, 8)))]
     imported = {alias.name.split(".")[0] for node in nodes if isinstance(node, ast.Import) for alias in node.names}
     imported |= {str(node.module).split(".")[0] for node in nodes if isinstance(node, ast.ImportFrom)}
@@ -191,5 +191,5 @@ def test_the_keeper_needs_only_python_3_8_and_the_standard_library() -> None:
 
 def test_every_setting_of_the_program_comes_from_the_model() -> None:
     """No setting may have an implicit default."""
-    config = derived(topology())["config"]
+    config = keeper_files(topology())["config"]
     assert set(config) == {field.name for field in dataclasses.fields(service.Settings)} - {"others"} | {"members", *decisions.DERIVED_KEYS}

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.systemd_unit import SANDBOX, host_files, service_unit
 
 GOLDEN = pathlib.Path(__file__).parent / "golden"
-LEAST = {"description": "A daemon", "user": "u", "group": "g", "command": "@dir@/daemon"}
+MINIMAL_OPTIONS = {"description": "A daemon", "user": "u", "group": "g", "command": "@dir@/daemon"}
 
 
 def section(unit: str, name: str) -> list[str]:
@@ -36,7 +36,7 @@ def test_the_unit_matches_the_golden_file() -> None:
 
 def test_the_unit_sets_the_generation_and_always_restarts() -> None:
     """HORAE_GENERATION identifies a stale process. HoraeMeta exits with code 0 when it gives up, and restarts must continue after a third crash."""
-    unit = service_unit(**LEAST)
+    unit = service_unit(**MINIMAL_OPTIONS)
     assert "Environment=HORAE_GENERATION=@generation@" in section(unit, "Service")
     assert {"Restart=always", "RestartSec=1s"} <= set(section(unit, "Service"))
     assert "StartLimitIntervalSec=0" in section(unit, "Unit")
@@ -44,18 +44,18 @@ def test_the_unit_sets_the_generation_and_always_restarts() -> None:
 
 def test_output_is_redirected_only_if_a_log_file_is_set() -> None:
     """Stdout can contain secrets, so the log file must not be readable by other users."""
-    logged = section(service_unit(**LEAST, log="/var/log/x/x.log"), "Service")
+    logged = section(service_unit(**MINIMAL_OPTIONS, log="/var/log/x/x.log"), "Service")
     assert {"StandardOutput=append:/var/log/x/x.log", "StandardError=append:/var/log/x/x.log", "UMask=0027"} <= set(logged)
-    assert not [line for line in section(service_unit(**LEAST), "Service") if line.startswith("Standard")]
+    assert not [line for line in section(service_unit(**MINIMAL_OPTIONS), "Service") if line.startswith("Standard")]
 
 
 @pytest.mark.parametrize(("private", "line"), [(True, "PrivateUsers=yes"), (False, "PrivateUsers=no")])
 def test_private_users_sets_the_unit_option(private: bool, line: str) -> None:
-    assert line in section(service_unit(**LEAST, private_users=private), "Service")
+    assert line in section(service_unit(**MINIMAL_OPTIONS, private_users=private), "Service")
 
 
 def test_extra_lines_come_last_and_override_the_sandbox() -> None:
-    lines = section(service_unit(**LEAST, writable=["/data"], extra={"ProtectHome": "no", "MemoryMax": "1G"}), "Service")
+    lines = section(service_unit(**MINIMAL_OPTIONS, writable=["/data"], extra={"ProtectHome": "no", "MemoryMax": "1G"}), "Service")
     assert lines[-2:] == ["ProtectHome=no", "MemoryMax=1G"]
     assert "ProtectHome=yes" in SANDBOX
 

@@ -119,10 +119,10 @@ def test_the_rendered_configuration_is_valid(daemon: str, tree: dict[str, Any]) 
 def test_the_inventories_have_no_finding(inventory: str) -> None:
     [file] = (ROOT / "inventories" / inventory / "group_vars").rglob("*.yml")
     variables = yaml.safe_load(file.read_text(encoding="utf-8"))
-    count = variables["horaemeta_default_cluster_node_count"]
+    count = variables.get("horaemeta_default_cluster_node_count", len(NODES))
     selected_hosts = ({name: {} for name in list(MEMBERS)[:count]}, {name: {} for name in list(NODES)[:count]})
     start = tuple(
-        {name: {**all_[name], **variables} for name in names} for names, all_ in zip(selected_hosts, (MEMBERS, NODES), strict=True)
+        {name: {**all_hosts[name], **variables} for name in names} for names, all_hosts in zip(selected_hosts, (MEMBERS, NODES), strict=True)
     )
     assert [finding.sentence() for finding in judged(start=start)] == []
 
@@ -147,11 +147,11 @@ def test_a_hundred_hosts_cost_less_than_a_third_of_a_second() -> None:
 
 
 @pytest.mark.parametrize(
-    ("asked", "taken"),
+    ("requested", "expected"),
     [("2.1.0", "2.1.0"), ("2.1", "2.1.0"), ("2.1.7", "2.1.0"), ("3.0", "2.1.0"), ("1.2.0", "2.1.0"), ("10.0.0", "2.1.0")],
 )
-def test_the_schema_of_the_nearest_version_is_picked(asked: str, taken: str) -> None:
-    assert pick("horaedb", asked).version == taken
+def test_the_schema_of_the_nearest_version_is_picked(requested: str, expected: str) -> None:
+    assert pick("horaedb", requested).version == expected
 
 
 def test_a_later_version_needs_only_a_schema_file(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -184,10 +184,10 @@ def test_every_cross_key_rule_is_used_by_a_schema() -> None:
     assert {name for daemon in DAEMONS for name in load(daemon, "2.1.0").rules} == set(rules.RULES)
 
 
-parts = st.fixed_dictionaries({}, optional={unit: st.integers(0, 999) for unit in ("d", "h", "m", "s", "ms")})
+duration_parts = st.fixed_dictionaries({}, optional={unit: st.integers(0, 999) for unit in ("d", "h", "m", "s", "ms")})
 
 
-@given(parts.filter(bool))
+@given(duration_parts.filter(bool))
 def test_durations_are_parsed_only_with_units_in_descending_order(numbers: dict[str, int]) -> None:
     ordered = {unit: numbers[unit] for unit in ("d", "h", "m", "s", "ms") if unit in numbers}
     total = sum(count * {"d": 86400, "h": 3600, "m": 60, "s": 1, "ms": 0.001}[unit] for unit, count in ordered.items())
@@ -198,9 +198,9 @@ def test_durations_are_parsed_only_with_units_in_descending_order(numbers: dict[
 
 
 @given(st.integers(0, 2**20), st.sampled_from("KMGTP"), st.sampled_from(["", "B", "iB"]))
-def test_sizes_use_binary_units_and_malformed_sizes_are_refused(count: int, letter: str, rest: str) -> None:
-    assert size("%d%s%s" % (count, letter, rest)) == count * 1024 ** ("KMGTP".index(letter) + 1)
+def test_sizes_use_binary_units_and_malformed_sizes_are_refused(count: int, letter: str, suffix: str) -> None:
+    assert size("%d%s%s" % (count, letter, suffix)) == count * 1024 ** ("KMGTP".index(letter) + 1)
     assert size("%dB" % count) == size(count) == count
-    for wrong in ("%d%s%s" % (count, letter.lower(), rest), "%d %s" % (count, letter), "%s%d" % (letter, count), "-1K", "", "1KiB\n", "١K"):
+    for wrong in ("%d%s%s" % (count, letter.lower(), suffix), "%d %s" % (count, letter), "%s%d" % (letter, count), "-1K", "", "1KiB\n", "١K"):
         with pytest.raises(ValueError, match="size"):
             size(wrong)

@@ -27,7 +27,7 @@ FIXED: dict[str, Any] = {
 }
 
 texts = st.text(alphabet="ab.-_ '\"\\\n\t#=[]{}é\u2028\U0001f600", max_size=8)
-filled = texts.filter(lambda text: bool(text.strip()))
+nonblank_texts = texts.filter(lambda text: bool(text.strip()))
 durations = st.sampled_from(["0s", "200ms", "3s", "1h30m", "1d2h3m4s5ms", "90m"])
 ports = st.integers(1, 65535)
 urls = ports.map(lambda port: "http://db.example.com:%d" % port)
@@ -38,7 +38,7 @@ def value_of(key: Key) -> st.SearchStrategy[Any]:
         return st.just(FIXED[key.name])
     low = 0 if key.min is None else int(key.min)
     kinds: dict[str, st.SearchStrategy[Any]] = {
-        "text": filled if key.filled else texts,
+        "text": nonblank_texts if key.filled else texts,
         "bool": st.booleans(),
         "uint": st.integers(low, int(min(key.max or 2**63 - 1, 2**63 - 1))),
         "int": st.integers(low, 2**63 - 1),
@@ -48,7 +48,7 @@ def value_of(key: Key) -> st.SearchStrategy[Any]:
         "duration": durations,
         "size": st.sampled_from([0, 1, 4096, "64MiB", "1K", "2GB", "3T"]),
         "choice": st.sampled_from(key.choices or ("",)),
-        "texts": st.lists(filled, min_size=1, max_size=3),
+        "texts": st.lists(nonblank_texts, min_size=1, max_size=3),
         "u32s": st.lists(st.integers(0, 9), max_size=3),
         "ipv4": st.sampled_from(["0.0.0.0", "192.0.2.1"]),
         "address": st.sampled_from(["192.0.2.1", "db-1.example.com"]),
@@ -78,12 +78,12 @@ def node_of(node: Node) -> st.SearchStrategy[Any]:
 trees = st.sampled_from(DAEMONS).flatmap(lambda daemon: tree_of(load(daemon, "2.1.0").root).map(lambda tree: (daemon, tree)))
 
 
-def refused(daemon: str, tree: dict[str, Any]) -> list[SettingProblem]:
+def errors_of(daemon: str, tree: dict[str, Any]) -> list[SettingProblem]:
     problems = rules.problems(load(daemon, "2.1.0"), tree, features=FEATURES)
     return [problem for problem in problems if problem.kind not in (UNUSED, UNWISE)]
 
 
-def places(table: Table, tree: dict[str, Any], path: tuple[Any, ...] = ()) -> Iterator[tuple[tuple[Any, ...], Table | Key]]:
+def walk(table: Table, tree: dict[str, Any], path: tuple[Any, ...] = ()) -> Iterator[tuple[tuple[Any, ...], Table | Key]]:
     """Yield every key, and every table whose keys are all known, with its path in this tree."""
     if not table.open:
         yield path, table
@@ -94,9 +94,9 @@ def places(table: Table, tree: dict[str, Any], path: tuple[Any, ...] = ()) -> It
             yield (*path, name), node
         elif isinstance(node, Table) and node.array:
             for index, entry in enumerate(value):
-                yield from places(Table(name, node.keys), entry, (*path, name, index))
+                yield from walk(Table(name, node.keys), entry, (*path, name, index))
         elif isinstance(node, Table):
-            yield from places(node, value, (*path, name))
+            yield from walk(node, value, (*path, name))
 
 
 def with_value(tree: dict[str, Any], path: tuple[Any, ...], value: Any) -> dict[str, Any]:
@@ -109,33 +109,33 @@ def with_value(tree: dict[str, Any], path: tuple[Any, ...], value: Any) -> dict[
 
 
 @given(trees)
-def test_a_valid_tree_is_accepted_and_survives_a_toml_round_trip(made: tuple[str, dict[str, Any]]) -> None:
-    daemon, tree = made
-    assert refused(daemon, tree) == []
+def test_a_valid_tree_is_accepted_and_survives_a_toml_round_trip(daemon_and_tree: tuple[str, dict[str, Any]]) -> None:
+    daemon, tree = daemon_and_tree
+    assert errors_of(daemon, tree) == []
     assert tomllib.loads(to_toml(tree)) == tree
 
 
 @given(trees, st.data(), st.sampled_from(["zzz", "Type", "key-secret", "data_dirr", "", "a.b", " "]))
-def test_one_unknown_key_anywhere_is_refused(made: tuple[str, dict[str, Any]], data: st.DataObject, name: str) -> None:
-    daemon, tree = made
-    tables = [path for path, node in places(load(daemon, "2.1.0").root, tree) if isinstance(node, Table)]
+def test_one_unknown_key_anywhere_is_refused(daemon_and_tree: tuple[str, dict[str, Any]], data: st.DataObject, name: str) -> None:
+    daemon, tree = daemon_and_tree
+    tables = [path for path, node in walk(load(daemon, "2.1.0").root, tree) if isinstance(node, Table)]
     path = (*data.draw(st.sampled_from(tables)), name)
-    [problem] = refused(daemon, with_value(tree, path, "canary"))
+    [problem] = errors_of(daemon, with_value(tree, path, "canary"))
     assert (problem.path, problem.kind) == (path, UNKNOWN)
     assert "canary" not in problem.what + problem.remedy
 
 
 @given(trees, st.data())
-def test_one_value_of_another_type_is_refused(made: tuple[str, dict[str, Any]], data: st.DataObject) -> None:
-    daemon, tree = made
-    keys = [(path, node) for path, node in places(load(daemon, "2.1.0").root, tree) if isinstance(node, Key)]
+def test_one_value_of_another_type_is_refused(daemon_and_tree: tuple[str, dict[str, Any]], data: st.DataObject) -> None:
+    daemon, tree = daemon_and_tree
+    keys = [(path, node) for path, node in walk(load(daemon, "2.1.0").root, tree) if isinstance(node, Key)]
     if not keys:
         return
     path, key = data.draw(st.sampled_from(keys))
     wrong = data.draw(
         st.sampled_from([value for value in (-1.5, {"a": "canary"}, [[]], True, "no such thing") if not values.fits(key, value)])
     )
-    problems = refused(daemon, with_value(tree, path, wrong))
+    problems = errors_of(daemon, with_value(tree, path, wrong))
     assert [(problem.path, problem.kind) for problem in problems if problem.path == path] == [(path, VALUE)]
     assert "canary" not in str(problems)
 
@@ -144,15 +144,15 @@ def test_one_value_of_another_type_is_refused(made: tuple[str, dict[str, Any]], 
 def test_every_missing_required_key_is_reported(kinds: tuple[str, ...]) -> None:
     """Removes each required key in turn from a minimal valid tree."""
     root = load("horaedb", "2.1.0").root
-    tree = smallest(root, kinds)
-    assert refused("horaedb", tree) == []
-    required = [path for path, node in places(root, tree) if isinstance(node, Key) and node.required]
+    tree = minimal_tree(root, kinds)
+    assert errors_of("horaedb", tree) == []
+    required = [path for path, node in walk(root, tree) if isinstance(node, Key) and node.required]
     assert len(required) >= 5
     for path in required:
-        assert [problem.path for problem in refused("horaedb", without(tree, path))] == [path]
+        assert [problem.path for problem in errors_of("horaedb", without(tree, path))] == [path]
 
 
-LEAST = {
+MINIMAL_VALUES = {
     "meta_url": "http://db.example.com:1",
     "texts": ["a"],
     "bool": True,
@@ -165,7 +165,7 @@ LEAST = {
 }
 
 
-def smallest(table: Table, kinds: tuple[str, ...]) -> dict[str, Any]:
+def minimal_tree(table: Table, kinds: tuple[str, ...]) -> dict[str, Any]:
     """Return a tree that has every table, but only the required keys."""
     tree: dict[str, Any] = {}
     keys = dict(table.keys)
@@ -174,9 +174,9 @@ def smallest(table: Table, kinds: tuple[str, ...]) -> dict[str, Any]:
         keys, tree = dict(table.variants[kind].keys), {table.variant: kind}
     for name, node in keys.items():
         if isinstance(node, Table) and not node.array:
-            tree[name] = smallest(node, kinds)
+            tree[name] = minimal_tree(node, kinds)
         elif isinstance(node, Key) and (node.required or table.complete):
-            tree[name] = LEAST.get(node.type) or node.choices[0]
+            tree[name] = MINIMAL_VALUES.get(node.type) or node.choices[0]
     return tree
 
 

@@ -13,7 +13,7 @@ scalars = st.one_of(st.booleans(), st.integers(), st.floats(allow_nan=False), st
 trees = st.dictionaries(
     st.sampled_from("abcd"), st.recursive(scalars, lambda inner: st.dictionaries(st.sampled_from("abcd"), inner, max_size=3)), max_size=4
 )
-overs = st.dictionaries(
+override_trees = st.dictionaries(
     st.sampled_from("abcd"),
     st.recursive(st.none() | scalars, lambda inner: st.dictionaries(st.sampled_from("abcd"), inner, min_size=1, max_size=3)),
     max_size=4,
@@ -23,24 +23,24 @@ overs = st.dictionaries(
 def leaves(tree: Any, path: tuple[str, ...] = ()) -> dict[tuple[str, ...], Any]:
     if not isinstance(tree, dict):
         return {path: tree}
-    return {key: value for name, below in tree.items() for key, value in leaves(below, (*path, name)).items()}
+    return {key: value for name, subtree in tree.items() for key, value in leaves(subtree, (*path, name)).items()}
 
 
-@given(trees, overs)
-def test_merge_overrides_values_removes_none_and_keeps_the_rest(base: dict[str, Any], over: dict[str, Any]) -> None:
-    before = copy.deepcopy((base, over))
-    merged = merge(base, over)
-    assert (base, over) == before
-    for path, value in leaves(over).items():
+@given(trees, override_trees)
+def test_merge_overrides_values_removes_none_and_keeps_the_rest(base: dict[str, Any], overrides: dict[str, Any]) -> None:
+    before = copy.deepcopy((base, overrides))
+    merged = merge(base, overrides)
+    assert (base, overrides) == before
+    for path, value in leaves(overrides).items():
         if value is None:
             assert path not in leaves(merged)
         else:
             assert leaves(merged)[path] == value
-    touched = list(leaves(over))
+    touched = list(leaves(overrides))
     for path, value in leaves(base).items():
         if not any(path[: len(other)] == other[: len(path)] for other in touched):
             assert leaves(merged)[path] == value
-    assert merge(merged, over) == merged
+    assert merge(merged, overrides) == merged
 
 
 @given(trees)

@@ -82,13 +82,13 @@ def test_a_role_passes_every_port_to_the_daemon_module(daemon: str, host: str) -
 
 
 # Three keys that have no variable yet: a port, a number and a duration. Format: name: (row, type, default, another value).
-NEW = {
+NEW_VARIABLES = {
     "horaedb_console_port": ('ROLLS, "tracing.console.port", Kind.PORT', "int", 6669, 6670),
     "horaedb_read_thread_num": ('ROLLS, "runtime.read_thread_num", Kind.NUMBER', "int", 8, 16),
     "horaedb_request_timeout": ('ROLLS, "server.timeout"', "str", None, "30s"),
 }
 # This script runs in the copy of the collection and uses only the copy's plugins and roles.
-LOOK = """
+REPORT_SCRIPT = """
 import json, sys
 import tomli_w
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.installed_daemon import InstalledDaemon
@@ -99,25 +99,25 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_conf
 from tests.unit.helpers.guarded import judged
 from tests.unit.helpers.model_inventory import Case
 
-given = json.loads(sys.argv[1])
-topology = Case("", {}, nodes={"db1": given}).built().topology
+new_values = json.loads(sys.argv[1])
+topology = Case("", {}, nodes={"db1": new_values}).built().topology
 changed, default = (horaedb_config(topology, host) for host in ("db1", "db2"))
-found = InstalledDaemon(text=tomli_w.dumps(changed), hostname="db1")
-taken = {"horaedb_console_port": 5440, "horaedb_read_thread_num": "many", "horaedb_request_timeout": "soon"}
+installed = InstalledDaemon(text=tomli_w.dumps(changed), hostname="db1")
+invalid = {"horaedb_console_port": 5440, "horaedb_read_thread_num": "many", "horaedb_request_timeout": "soon"}
 print(json.dumps({
-    "known": sorted(set(given) & known_variables()),
+    "known": sorted(set(new_values) & known_variables()),
     "changed": changed,
     "default": default,
     "ports": topology.to_dict()["nodes"][0]["ports"],
-    "adopted": adopted("horaedb", found, None, defaults("horaedb"), False).variables,
-    "good": [finding.sentence() for finding in judged(nodes={"*": given})],
-    "wrong": {name: [finding.sentence() for finding in judged(nodes={"db1": {name: value}})] for name, value in taken.items()},
+    "adopted": adopted("horaedb", installed, None, defaults("horaedb"), False).variables,
+    "valid_findings": [finding.sentence() for finding in judged(nodes={"*": new_values})],
+    "invalid_findings": {name: [finding.sentence() for finding in judged(nodes={"db1": {name: value}})] for name, value in invalid.items()},
 }))
 """
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
+def report(tmp_path_factory: pytest.TempPathFactory) -> Any:
     """Run a copy of the collection with three more variables, each added to the table, the defaults and the argument specs."""
     top = tmp_path_factory.mktemp("copy")
     copy = top / "ansible_collections" / "horaedb" / "cluster"
@@ -128,15 +128,21 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
         copy / "roles/horaedb/defaults/main.yml",
         copy / "roles/horaedb/meta/argument_specs.yml",
     )
-    for name, (row, kind, value, _other) in NEW.items():
+    for name, (row, kind, value, _other) in NEW_VARIABLES.items():
         _insert(table, '        Variable("horaedb_service_options"', '        Variable("%s", %s),\n' % (name, row))
         _insert(default, "horaedb_service_options:", "%s: %s\n" % (name, json.dumps(value)))
         spec = {"type": kind, "description": "New."} if value is None else {"type": kind, "default": value, "description": "New."}
         _insert(specs, "      horaedb_service_options:", "      %s: %s\n" % (name, json.dumps(spec)))
-    values_json = json.dumps({name: other for name, (_row, _kind, _value, other) in NEW.items()})
+    values_json = json.dumps({name: other for name, (_row, _kind, _value, other) in NEW_VARIABLES.items()})
     path = os.pathsep.join([str(top), str(ROOT)])
     process = subprocess.run(
-        [sys.executable, "-c", LOOK, values_json], env={**os.environ, "PYTHONPATH": path}, cwd=top, capture_output=True, text=True, timeout=120, check=False
+        [sys.executable, "-c", REPORT_SCRIPT, values_json],
+        env={**os.environ, "PYTHONPATH": path},
+        cwd=top,
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
     )
     assert process.returncode == 0, process.stderr
     return json.loads(process.stdout)
@@ -148,25 +154,27 @@ def _insert(path: pathlib.Path, before: str, text: str) -> None:
     path.write_text(whole.replace("\n" + before, "\n" + text + before), encoding="utf-8")
 
 
-def test_a_new_key_is_read_from_the_inventory_and_written(seen: Any) -> None:
-    assert seen["known"] == sorted(NEW) and seen["good"] == []
-    changed, default = seen["changed"], seen["default"]
+def test_a_new_key_is_read_from_the_inventory_and_written(report: Any) -> None:
+    assert report["known"] == sorted(NEW_VARIABLES) and report["valid_findings"] == []
+    changed, default = report["changed"], report["default"]
     assert (changed["tracing"]["console"], changed["runtime"], changed["server"]["timeout"]) == ({"port": 6670}, {"read_thread_num": 16}, "30s")
     assert (default["tracing"]["console"], default["runtime"], "timeout" in default["server"]) == ({"port": 6669}, {"read_thread_num": 8}, False)
 
 
-def test_a_new_key_is_adopted_from_a_configuration_file(seen: Any) -> None:
-    assert {name: value for name, value in seen["adopted"].items() if name in NEW} == {name: other for name, (*_row, other) in NEW.items()}
-    assert set(seen["adopted"]["horaedb_settings"]) == {"cluster_deployment"}
+def test_a_new_key_is_adopted_from_a_configuration_file(report: Any) -> None:
+    assert {name: value for name, value in report["adopted"].items() if name in NEW_VARIABLES} == {
+        name: other for name, (*_row, other) in NEW_VARIABLES.items()
+    }
+    assert set(report["adopted"]["horaedb_settings"]) == {"cluster_deployment"}
 
 
-def test_a_new_port_is_listed_and_checked_for_collisions(seen: Any) -> None:
-    assert seen["ports"]["horaedb_console_port"] == 6670
-    [sentence] = seen["wrong"]["horaedb_console_port"]
+def test_a_new_port_is_listed_and_checked_for_collisions(report: Any) -> None:
+    assert report["ports"]["horaedb_console_port"] == 6670
+    [sentence] = report["invalid_findings"]["horaedb_console_port"]
     assert "ports.collide" in sentence and "horaedb_console_port and horaedb_http_port" in sentence
 
 
-def test_a_new_value_is_validated_by_its_type(seen: Any) -> None:
-    [number], [duration] = seen["wrong"]["horaedb_read_thread_num"], seen["wrong"]["horaedb_request_timeout"]
+def test_a_new_value_is_validated_by_its_type(report: Any) -> None:
+    [number], [duration] = report["invalid_findings"]["horaedb_read_thread_num"], report["invalid_findings"]["horaedb_request_timeout"]
     assert "value.type" in number and "horaedb_read_thread_num is 'many'" in number
     assert "settings.value" in duration and duration.endswith("Correct horaedb_request_timeout.")

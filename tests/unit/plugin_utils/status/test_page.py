@@ -15,11 +15,11 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import page
 from tests.unit.helpers.cluster_world import World
 from tests.unit.plugin_utils.status.test_status import ANN, status
 
-NASTY = "<script>alert(1)</script> & \"more\""
+HTML_INJECTION = "<script>alert(1)</script> & \"more\""
 
 
 def entries(*messages: str) -> list[dict[str, Any]]:
-    return [json.loads(JournalEntry(replace(ANN, who=NASTY), "failed", message, "2026-12-18T12:00:01Z").to_json()) for message in messages]
+    return [json.loads(JournalEntry(replace(ANN, who=HTML_INJECTION), "failed", message, "2026-12-18T12:00:01Z").to_json()) for message in messages]
 
 
 def test_the_page_is_self_contained_and_shows_hosts_shards_and_operations(world: World) -> None:
@@ -33,7 +33,7 @@ def test_the_page_is_self_contained_and_shows_hosts_shards_and_operations(world:
 
 
 def test_text_from_the_journal_is_escaped(world: World) -> None:
-    html = page.page(status(world, journal=entries(NASTY)))
+    html = page.page(status(world, journal=entries(HTML_INJECTION)))
     assert "<script" not in html and html.count("&lt;script&gt;alert(1)") == 2
 
 

@@ -25,20 +25,20 @@ from tests.unit.helpers.cluster_world import World
 SCHEMA = json.loads((pathlib.Path(__file__).resolve().parents[4] / "docs" / "status.schema.json").read_text(encoding="utf-8"))
 
 
-def open_for_more(schema: Any) -> Any:
+def allow_unknown_fields(schema: Any) -> Any:
     """Return a copy of the schema that allows unknown fields."""
     if isinstance(schema, dict):
-        return {name: open_for_more(part) for name, part in schema.items() if name != "additionalProperties" or part is not False}
-    return [open_for_more(part) for part in schema] if isinstance(schema, list) else schema
+        return {name: allow_unknown_fields(part) for name, part in schema.items() if name != "additionalProperties" or part is not False}
+    return [allow_unknown_fields(part) for part in schema] if isinstance(schema, list) else schema
 
 
 # The contract with consumers: docs/status.schema.json as it was when `schema` became 1. Don't change this copy while `schema` is 1.
-PROMISED = open_for_more(json.loads(pathlib.Path(__file__).with_name("schema_1.json").read_text(encoding="utf-8")))
+SCHEMA_1 = allow_unknown_fields(json.loads(pathlib.Path(__file__).with_name("schema_1.json").read_text(encoding="utf-8")))
 NOW = datetime(2026, 12, 18, 12, 0, tzinfo=timezone.utc)
 ANN = Operation(id="0123456789ab", what="restart.yml", who="ann", controller="laptop", since="2026-12-18T11:59:00Z")
-SAVED = {"at": "2026-12-18T10:00:00Z", "host": "meta2", "size": 20512}
+SNAPSHOT = {"at": "2026-12-18T10:00:00Z", "host": "meta2", "size": 20512}
 # Output from a host with systemd 252.
-SAID = """8212.34 16300.01
+HOST_OUTPUT = """8212.34 16300.01
 Id=horaemeta.service
 LoadState=loaded
 ActiveState=active
@@ -68,17 +68,19 @@ disk=/var/lib/horaemeta /dev/vda1 103081248 12345678 85477084 13% /
 disk=/nowhere
 """
 SERVICE = ServiceState(True, "HoraeDB Server\nVersion: 2.1.0", 7200, 0, 40 * 2**20)
-LOOK = HostStatus(
+HEALTHY_HOST = HostStatus(
     dict.fromkeys(("horaemeta", "horaedb-shard-keeper", "horaedb", "horaedb-meta-proxy"), SERVICE),
     {"/var/lib/horaemeta": Disk(50 * 2**30, 100 * 2**30), "/var/lib/horaedb": Disk(50 * 2**30, 100 * 2**30)},
 )
 
 
-def status(world: World, looks: dict[str, HostStatus | None] | None = None, drift: list[site_plan.SiteChange] | None = None, **more: Any) -> dict[str, Any]:
+def status(
+    world: World, host_statuses: dict[str, HostStatus | None] | None = None, drift: list[site_plan.SiteChange] | None = None, **info_fields: Any
+) -> dict[str, Any]:
     """Build the status document, and check that it matches the schemas and that its tables fit 100 columns."""
-    info = {"observation": json.loads(json.dumps(observe(world.topology, 1, identify=True).to_dict())), "snapshot": SAVED, **more}
-    report = document.document(world.topology, info, dict.fromkeys(world.topology.hosts, LOOK) if looks is None else looks, NOW, drift)
-    for schema in (SCHEMA, PROMISED):
+    info = {"observation": json.loads(json.dumps(observe(world.topology, 1, identify=True).to_dict())), "snapshot": SNAPSHOT, **info_fields}
+    report = document.document(world.topology, info, dict.fromkeys(world.topology.hosts, HEALTHY_HOST) if host_statuses is None else host_statuses, NOW, drift)
+    for schema in (SCHEMA, SCHEMA_1):
         jsonschema.validate(json.loads(json.dumps(report)), schema)
     rows = [line for line in table.lines(report, NOW) if line.startswith(("leader ", "member ", "node "))]
     assert len(rows) == len(world.topology.members) + len(world.topology.nodes)
@@ -100,10 +102,10 @@ def test_the_document_stays_compatible_with_schema_1(world: World) -> None:
     """While `schema` is unchanged, fields may be added but must not be removed or change their type."""
     report = status(world)
     assert report["schema"] == document.SCHEMA == 1
-    jsonschema.validate({**report, "new": 1, "members": [{**member, "new": 1} for member in report["members"]]}, PROMISED)
+    jsonschema.validate({**report, "new": 1, "members": [{**member, "new": 1} for member in report["members"]]}, SCHEMA_1)
     for broken in ({name: value for name, value in report.items() if name != "leader"}, {**report, "shard_total": "8"}):
         with pytest.raises(jsonschema.ValidationError):
-            jsonschema.validate(broken, PROMISED)
+            jsonschema.validate(broken, SCHEMA_1)
 
 
 def test_a_healthy_cluster_shows_its_shards_and_has_no_findings(world: World) -> None:
@@ -140,8 +142,8 @@ def test_the_status_works_when_every_host_is_unreachable(world: World) -> None:
 def test_a_missing_data_directory_of_a_member_is_named_with_its_remedy(world, stopped, emptied, playbook):
     for host in stopped:
         world.members[host].stop()
-    looks = {host: replace(LOOK, disks={}) if host in emptied else LOOK for host in world.topology.hosts}
-    [remedy] = [finding["remedy"] for finding in status(world, looks)["findings"] if (finding["kind"], finding["host"]) == ("silent", "meta3")]
+    host_statuses = {host: replace(HEALTHY_HOST, disks={}) if host in emptied else HEALTHY_HOST for host in world.topology.hosts}
+    [remedy] = [finding["remedy"] for finding in status(world, host_statuses)["findings"] if (finding["kind"], finding["host"]) == ("silent", "meta3")]
     assert ("/var/lib/horaemeta" in remedy, "horaedb.cluster." + playbook in remedy) == (bool(emptied), True)
 
 
@@ -155,12 +157,12 @@ def test_a_stopped_data_node_does_not_lead_to_a_repair(world, unregistered, kind
 
 
 def test_hosts_excluded_by_limit_are_not_reported_as_unreachable(world: World) -> None:
-    assert status(world, {"db1": LOOK})["findings"] == []
+    assert status(world, {"db1": HEALTHY_HOST})["findings"] == []
 
 
 def test_the_disk_is_found_for_a_directory_with_a_trailing_slash(world: World) -> None:
     topology = replace(world.topology, nodes=tuple(replace(node, data_dir="/var/lib/horaedb/") for node in world.topology.nodes))
-    report = document.document(topology, {"observation": observe(topology).to_dict(), "snapshot": SAVED}, {"db1": LOOK}, NOW)
+    report = document.document(topology, {"observation": observe(topology).to_dict(), "snapshot": SNAPSHOT}, {"db1": HEALTHY_HOST}, NOW)
     assert report["nodes"][0]["disk"] == {"free_bytes": 50 * 2**30, "total_bytes": 100 * 2**30}
 
 
@@ -181,10 +183,10 @@ def test_a_downtime_is_a_warning_and_unserved_shards_are_an_error(make_world: Ca
         assert [finding["severity"] for finding in problems] == unserved
         assert all(finding["remedy"].endswith("%s." % end) for finding in problems)
     # An interrupted repair must be finished before the downtime can end.
-    cut_off = make_world()
-    cut_off.put(downtime.key("defaultCluster"), downtime.to_json({"db1": downtime.Downtime("2026-12-18T11:00:00Z", "ann", by_hand=True)}))
-    cut_off.clusters[0]["TopologyType"] = "dynamic"
-    assert not any(end in finding["remedy"] for finding in status(cut_off)["findings"])
+    interrupted_world = make_world()
+    interrupted_world.put(downtime.key("defaultCluster"), downtime.to_json({"db1": downtime.Downtime("2026-12-18T11:00:00Z", "ann", by_hand=True)}))
+    interrupted_world.clusters[0]["TopologyType"] = "dynamic"
+    assert not any(end in finding["remedy"] for finding in status(interrupted_world)["findings"])
 
 
 def test_metadata_that_was_never_saved_is_a_warning(world: World) -> None:
@@ -213,38 +215,38 @@ def test_the_running_operation_and_the_journal_are_shown(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("look", "kind"),
+    ("host_status", "kind"),
     [
-        (replace(LOOK, disks={"/var/lib/horaedb": Disk(2**30, 100 * 2**30)}), "disk"),
-        (replace(LOOK, services={"horaedb": replace(SERVICE, restarts=10, uptime_seconds=600)}), "restarts"),
-        (replace(LOOK, services={"horaedb": replace(SERVICE, restarts=10, uptime_seconds=None, active=False)}), "restarts"),
-        (replace(LOOK, services={"horaedb-meta-proxy": replace(SERVICE, active=False)}), "stopped"),
+        (replace(HEALTHY_HOST, disks={"/var/lib/horaedb": Disk(2**30, 100 * 2**30)}), "disk"),
+        (replace(HEALTHY_HOST, services={"horaedb": replace(SERVICE, restarts=10, uptime_seconds=600)}), "restarts"),
+        (replace(HEALTHY_HOST, services={"horaedb": replace(SERVICE, restarts=10, uptime_seconds=None, active=False)}), "restarts"),
+        (replace(HEALTHY_HOST, services={"horaedb-meta-proxy": replace(SERVICE, active=False)}), "stopped"),
     ],
 )
-def test_low_disk_space_restarts_and_stopped_services_are_warnings(world: World, look: HostStatus, kind: str) -> None:
+def test_low_disk_space_restarts_and_stopped_services_are_warnings(world: World, host_status: HostStatus, kind: str) -> None:
     """The remedy must not suggest journalctl, because the daemons log to files."""
-    looks = {**dict.fromkeys(world.topology.hosts, LOOK), "db2": look}
-    [finding] = status(world, looks)["findings"]
+    host_statuses = {**dict.fromkeys(world.topology.hosts, HEALTHY_HOST), "db2": host_status}
+    [finding] = status(world, host_statuses)["findings"]
     assert (finding["severity"], finding["host"], finding["kind"]) == ("warning", "db2", kind)
     assert finding["remedy"] and "journalctl" not in finding["remedy"]
 
 
 def test_restarts_before_the_last_hour_are_not_a_finding(world: World) -> None:
     """Otherwise the restarts after a power cut would remain a warning until the next regular start."""
-    recovered = replace(LOOK, services={"horaedb": replace(SERVICE, restarts=83, uptime_seconds=7200)})
-    assert status(world, {**dict.fromkeys(world.topology.hosts, LOOK), "db2": recovered})["findings"] == []
+    recovered = replace(HEALTHY_HOST, services={"horaedb": replace(SERVICE, restarts=83, uptime_seconds=7200)})
+    assert status(world, {**dict.fromkeys(world.topology.hosts, HEALTHY_HOST), "db2": recovered})["findings"] == []
 
 
 def test_each_full_disk_is_reported_once_including_a_separate_wal_disk(world: World) -> None:
     small, data = Disk(2**20, 2**30), "/var/lib/horaedb"
-    look = replace(LOOK, disks={data: small, data + "/store": small, data + "/wal": Disk(2**20, 2**40)})
-    messages = [finding["what"] for finding in status(world, {"db1": look})["findings"]]
+    host_status = replace(HEALTHY_HOST, disks={data: small, data + "/store": small, data + "/wal": Disk(2**20, 2**40)})
+    messages = [finding["what"] for finding in status(world, {"db1": host_status})["findings"]]
     assert [word for text in messages for word in text.split() if word.startswith("/")] == [data, data + "/wal"]
 
 
 def test_an_old_snapshot_is_a_warning(world: World) -> None:
-    [finding] = status(world, snapshot={**SAVED, "at": "2026-12-11T11:00:00Z"})["findings"]
-    assert finding["what"] == "HoraeMeta's metadata was last saved 7 days ago"
+    [finding] = status(world, snapshot={**SNAPSHOT, "at": "2026-12-11T11:00:00Z"})["findings"]
+    assert (finding["severity"], finding["what"]) == ("warning", "HoraeMeta's metadata was last saved 7 days ago")
 
 
 @pytest.mark.parametrize(
@@ -258,16 +260,18 @@ def test_an_old_snapshot_is_a_warning(world: World) -> None:
     ],
 )
 def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, hosts):
-    looks = {}
+    host_statuses = {}
     for host, names in files.items():
         folder = tmp_path / ("%s's backups" % host)
         folder.mkdir()
         for name in names:
             (folder / name).touch()
         command = host_look.command(world.topology, host, str(folder))
-        looks[host] = replace(host_look.parse(subprocess.run(["sh"], input=command, capture_output=True, text=True, check=True).stdout), services={}, disks={})
-    report = status(world, looks)
-    assert [(finding["kind"], finding["host"]) for finding in report["findings"]] == [("snapshot", host) for host in hosts]
+        host_statuses[host] = replace(
+            host_look.parse(subprocess.run(["sh"], input=command, capture_output=True, text=True, check=True).stdout), services={}, disks={}
+        )
+    report = status(world, host_statuses)
+    assert [(finding["kind"], finding["severity"], finding["host"]) for finding in report["findings"]] == [("snapshot", "warning", host) for host in hosts]
     assert any(line.startswith("last snapshot") for line in table.lines(report, NOW)) == (not hosts)
 
 
@@ -291,14 +295,14 @@ def test_a_frozen_scheduler_and_moved_shards_are_reported(make_world: Callable[.
     ]
     assert "HoraeMeta is moving shards: procedure 17" in table.lines(report, NOW)
     world.nodes["db1"].stop()
-    assert not any("gave shards" in finding["what"] for finding in status(world)["findings"]), "it is dead"
+    assert not any("gave shards" in finding["what"] for finding in status(world)["findings"]), "a stopped data node needs no restart"
 
 
 def test_drift_from_the_inventory_is_reported_per_host(world: World) -> None:
     """A change that never reached its host must be visible. A cluster that wasn't compared must not appear to be free of drift."""
     assert status(world)["drift"] is None and status(world, drift=[])["drift"] == []
     predicted = {
-        "db1": {"horaedb": {**FORESEEN, "stale": True}, "meta_proxy": {**FORESEEN, "changed": False}},
+        "db1": {"horaedb": {**PREDICTED_CHANGE, "stale": True}, "meta_proxy": {**PREDICTED_CHANGE, "changed": False}},
         "db2": {"horaedb": {"failed": True, "msg": "why"}},
     }
     report = status(world, drift=site_plan.changes(predicted))
@@ -316,13 +320,13 @@ def test_a_long_shard_list_is_shown_as_a_count(world: World) -> None:
 
 def test_host_output_is_parsed_into_services_and_disks() -> None:
     """systemd's placeholder for a missing value isn't a number, and a unit that doesn't exist isn't a stopped unit."""
-    look = host_look.parse(SAID.replace("\n", "\r\n"))
+    host_status = host_look.parse(HOST_OUTPUT.replace("\n", "\r\n"))
     version = "HoraeMeta Server, no version in the build (sha256 3fd3a1b2c4d5)"
-    assert look.services == {
+    assert host_status.services == {
         "horaemeta": ServiceState(True, version, 7200, 2, 47185920, "0659f33438ef"),
         "horaedb-shard-keeper": ServiceState(False, None, None, 12, None, "9adb2bbefe83"),
     }
-    assert look.disks == {"/var/lib/horaemeta": Disk(85477084 * 1024, 103081248 * 1024)}
+    assert host_status.disks == {"/var/lib/horaemeta": Disk(85477084 * 1024, 103081248 * 1024)}
     assert host_look.parse("") == HostStatus()
 
 
@@ -339,16 +343,18 @@ def test_a_multiline_version_is_read_with_both_sh_and_bash(world: World, tmp_pat
     data.mkdir()
     (folder / "manifest.json").write_text(json.dumps({"version": "HoraeMeta Server\nGit branch:v2.1.0"}), encoding="utf-8")
     systemctl = tmp_path / "systemctl"
-    systemctl.write_text("#!/bin/sh\necho \"$@\" >%s/asked\ncat <<'E'\n%s\nE\n" % (tmp_path, SAID.split("\n\n")[0].replace("/opt/horaemeta", str(tmp_path))))
+    systemctl.write_text(
+        "#!/bin/sh\necho \"$@\" >%s/arguments\ncat <<'E'\n%s\nE\n" % (tmp_path, HOST_OUTPUT.split("\n\n")[0].replace("/opt/horaemeta", str(tmp_path)))
+    )
     systemctl.chmod(0o755)
     members = [replace(member, data_dir=str(data)) for member in world.topology.members]
     command = host_look.command(replace(world.topology, members=tuple(members)), "meta1")
     for shell in ("sh", "bash"):
         result = subprocess.run([shell], input=command, env={"PATH": "%s:/usr/bin:/bin" % tmp_path}, capture_output=True, text=True, check=True, timeout=30)
-        look = host_look.parse(result.stdout)
-        assert look.services["horaemeta"].version == "HoraeMeta Server\nGit branch:v2.1.0", shell
-        assert look.disks[str(data)].total_bytes > 0 and result.stderr == ""
-    assert (tmp_path / "asked").read_text().split()[2:] == ["horaemeta", "horaedb-shard-keeper"]
+        host_status = host_look.parse(result.stdout)
+        assert host_status.services["horaemeta"].version == "HoraeMeta Server\nGit branch:v2.1.0", shell
+        assert host_status.disks[str(data)].total_bytes > 0 and result.stderr == ""
+    assert (tmp_path / "arguments").read_text().split()[2:] == ["horaemeta", "horaedb-shard-keeper"]
 
 
 def test_the_host_report_command_is_valid_shell_and_reads_the_logs() -> None:
@@ -357,21 +363,25 @@ def test_the_host_report_command_is_valid_shell_and_reads_the_logs() -> None:
     assert subprocess.run(["sh", "-n"], input=command, text=True, check=False).returncode == 0
 
 
-FORESEEN = {"changed": True, "stale": False, "running": "g1", "before": {"version": "2.1.0"}}
+PREDICTED_CHANGE = {"changed": True, "stale": False, "running": "g1", "before": {"version": "2.1.0"}}
 
 
 @pytest.mark.parametrize(
     ("results", "members", "nodes", "lost", "patterns"),
     [
-        ({"db1": {"horaedb": {**FORESEEN, "changed": False}}}, [], [], [], ["nothing"]),
+        ({"db1": {"horaedb": {**PREDICTED_CHANGE, "changed": False}}}, [], [], [], ["nothing"]),
         (
             {"meta1": {"horaemeta": {"changed": True, "before": {}}}, "meta2": {"horaemeta": {"changed": True, "before": {}}}},
             *([], [], []),
             ["site", "install .*horaemeta .*meta1, meta2"],
         ),
-        ({"db1": {"horaedb": {**FORESEEN, "stale": True, "differs": ["program"]}}}, [], [], [], ["site", "the program of horaedb"]),
+        ({"db1": {"horaedb": {**PREDICTED_CHANGE, "stale": True, "differs": ["program"]}}}, [], [], [], ["site", "the program of horaedb"]),
         (
-            {"db1": {"horaedb": {**FORESEEN, "stale": True}}, "db2": {"horaedb": {**FORESEEN, "running": None}}, "db3": {"meta_proxy": FORESEEN}},
+            {
+                "db1": {"horaedb": {**PREDICTED_CHANGE, "stale": True}},
+                "db2": {"horaedb": {**PREDICTED_CHANGE, "running": None}},
+                "db3": {"meta_proxy": PREDICTED_CHANGE},
+            },
             *([], ["db2", "db1"], [3, 4]),
             ["site", "configuration .*horaedb .*db1", "start horaedb .*db2", "files .*meta_proxy .*db3", "shards 3, 4", "restart .*db2, db1"],
         ),
