@@ -59,7 +59,8 @@ def problems(
                 with os_errors_as_refused():
                     path, remarks = _program(role, binary, find_needle, fetching_of(read.of(users[0], FETCHING)))
             except Refused as refused:
-                findings += refused_binary(role, users, refused, uses_checksum=bool(binary["checksum"]) or "://" in binary["src"])
+                uses_checksum = bool(binary["checksum"]) or "://" in str(binary["src"])
+                findings += refused_binary(role, users, refused, uses_checksum)
                 continue
             findings += doubtful_source(role, users, remarks)
             if path:
