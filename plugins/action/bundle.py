@@ -17,7 +17,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import (
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
     FETCHING,
     fetching_of,
     hosts_by_binary,

@@ -27,7 +27,7 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         if self._task.async_val:
             return dict(result, **self._execute_module(task_vars=task_vars, wrap_async=not self._connection.has_native_async))
-        _validation, args = self.validate_argument_spec(options.LOOK)
+        _validation, args = self.validate_argument_spec(options.READ_ARGUMENTS)
         info = reading.read_cluster(self, args, task_vars or {})
         if "observation" in info:
             now = journal.now()

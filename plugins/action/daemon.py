@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import opt
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import INSTALLING
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import (
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
     FETCHING,
     fetching_of,
     on_controller,

@@ -127,7 +127,7 @@ class ActionModule(ActionBase):
         hosts = access_needs.read_hosts(reader, model.topology, states)
         findings = access_rules.wrong_users_file(model.topology, args["users_files"])
         if is_limited:
-            findings += access_rules.limited_run(model.topology, {name: host.may_be_blocked for name, host in hosts.items()}, observation.lives)
+            findings += access_rules.limited_run(model.topology, {name: host.may_be_blocked for name, host in hosts.items()}, observation.is_running)
         return findings, access_needs.needs(model.topology, hosts)
 
     def _input_findings(self, reader: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], model: ClusterModel, check_all: bool) -> list[Finding]:

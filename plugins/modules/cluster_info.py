@@ -178,7 +178,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.verification.clust
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=options.LOOK, supports_check_mode=True)
+    module = AnsibleModule(argument_spec=options.READ_ARGUMENTS, supports_check_mode=True)
     try:
         module.exit_json(**cluster_info(module.params))
     except ValueError as error:

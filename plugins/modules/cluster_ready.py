@@ -271,8 +271,8 @@ def gate_of(params: dict, topology: Topology, check_mode: bool) -> verify.Gate:
 def run(module: AnsibleModule, gate: verify.Gate, clock: Callable[[], datetime]) -> dict:
     params, topology = module.params, gate.topology
     passed = verify.passed(gate, params["timeout"], params["stable"], params["interval"])
-    result = {"changed": False, "leader": passed.seen.leader, "proved": False, "record_written": False, "hung": [], "problems": list(passed.notes)}
-    result["former_owners"] = list(moved_shards.former_owners(topology, passed.seen))
+    result = {"changed": False, "leader": passed.observation.leader, "proved": False, "record_written": False, "hung": [], "problems": list(passed.notes)}
+    result["former_owners"] = list(moved_shards.former_owners(topology, passed.observation))
     elapsed = passed.elapsed
     if params["prove"] and not module.check_mode:
         user = params["login"] or {}
@@ -283,7 +283,7 @@ def run(module: AnsibleModule, gate: verify.Gate, clock: Callable[[], datetime])
         for note in proof.notes:
             module.warn(note)
     if gate.scope == verify.CLUSTER:
-        result["assignment"] = {host: list(shards) for host, shards in shards_by_host(topology, passed.seen).items()}
+        result["assignment"] = {host: list(shards) for host, shards in shards_by_host(topology, passed.observation).items()}
     if params["record"]:
         result.update(record(module, gate, passed))
     if params["operation"] and not module.check_mode:
@@ -294,19 +294,19 @@ def run(module: AnsibleModule, gate: verify.Gate, clock: Callable[[], datetime])
 
 def record(module: AnsibleModule, gate: verify.Gate, passed: verify.Passed) -> dict:
     restarted = set(module.params["restarted"])
-    gave_away = set(moved_shards.gave_away(gate.topology, passed.seen)) - restarted
+    gave_away = set(moved_shards.gave_away(gate.topology, passed.observation)) - restarted
     # A restart removes the node from this list, but check mode restarts nothing.
-    gave_back = set(moved_shards.gave_back(gate.topology, passed.seen)) - (restarted if module.check_mode else set())
+    gave_back = set(moved_shards.gave_back(gate.topology, passed.observation)) - (restarted if module.check_mode else set())
     if gave_away | gave_back:
         module.warn(moved_shards.REMEDY % ", ".join(sorted(gave_away | gave_back)))
     if gave_away:
         return {}
-    cluster = passed.seen.cluster
-    current, recorded = verify.assignment_of(gate.topology, passed.seen), cluster.record if cluster else None
+    cluster = passed.observation.cluster
+    current, recorded = verify.assignment_of(gate.topology, passed.observation), cluster.record if cluster else None
     if current == recorded:
         return {}
     if not module.check_mode:
-        verify.write_record(gate.topology, passed.seen, current, gate.request_timeout)
+        verify.write_record(gate.topology, passed.observation, current, gate.request_timeout)
     key = assignment.key(gate.topology.cluster)
     before, after = ("" if a is None else a.to_json(indent=1) + "\n" for a in (recorded, current if cluster else None))
     return {

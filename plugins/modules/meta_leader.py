@@ -150,7 +150,7 @@ class SystemdUnit:
 def end_hung_member(module: AnsibleModule, hung: HungMember) -> dict:
     host = hung.host
     if module.check_mode:
-        hangs = host in hung.look().hung
+        hangs = host in hung.observe().hung
         message = "HoraeMeta on %s hangs, and would be killed" % host if hangs else "HoraeMeta on %s doesn't hang" % host
         return {"changed": hangs, "hung": [], "killed": int(hangs), "elapsed": 0.0, "msg": message}
     elapsed = hung.end(module.params["timeout"] or hung_member.TIMEOUT)

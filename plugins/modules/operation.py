@@ -195,11 +195,11 @@ def acquire_lock(module: AnsibleModule, topology: Topology, operation: Operation
     lock = OperationLock(topology, params["request_timeout"])
     if module.check_mode:
         try:
-            lock.refuse_others(operation, observation.lives, params["take_over"])
+            lock.refuse_others(operation, observation.is_running, params["take_over"])
         except operation_lock.Held as held:
             module.warn("without --check, this run would be refused: %s" % held)
         return {**result, "operation": operation.to_dict(), "msg": "check mode acquires no lock"}
-    held = lock.acquire_lock(operation, observation.lives, params["ttl"], params["take_over"])
+    held = lock.acquire_lock(operation, observation.is_running, params["ttl"], params["take_over"])
     # Data nodes that are down may return at any time from now on. The other nodes have their shards and would return them.
     if observation.leader:
         moved_shards.note_return(topology, observation.silent_nodes, params["request_timeout"], Patience())

@@ -17,7 +17,7 @@ ARGUMENTS: Dict[str, Dict[str, Any]] = {
     "request_timeout": {"type": "float", "default": REQUEST_TIMEOUT},
 }
 # Options of the module cluster_info, documented there. plugin_utils/remote/reading.py uses them too.
-LOOK: Dict[str, Dict[str, Any]] = {**ARGUMENTS, "settle": {"type": "float", "default": 0}, "journal": {"type": "int", "default": 0}}
+READ_ARGUMENTS: Dict[str, Dict[str, Any]] = {**ARGUMENTS, "settle": {"type": "float", "default": 0}, "journal": {"type": "int", "default": 0}}
 # Documented in doc_fragments/clock.py, read by journal.clock().
 CLOCK: Dict[str, Dict[str, Any]] = {"now": {"type": "str"}}
 

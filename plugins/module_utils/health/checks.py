@@ -260,7 +260,7 @@ class _Shards:
     """A check of every shard with the shard map, the record, the diagnosis and the data nodes' own reports."""
 
     topology: Topology
-    seen: Observation
+    observation: Observation
     cluster: ClusterStatus
     entry: ClusterEntry
     view: View
@@ -293,7 +293,7 @@ class _Shards:
             elif node.host != self.without and shard not in self.lost:
                 yield from self._unserved(shard, node)
                 # HoraeMeta's diagnosis of a stopped node only repeats that it doesn't answer.
-                if node.host not in self.seen.silent_nodes:
+                if node.host not in self.observation.silent_nodes:
                     yield from self._diagnosed(shard)
 
     def _unmapped(self, shard: int) -> Tuple[str, str]:
@@ -325,7 +325,7 @@ class _Shards:
             )
 
     def _unserved(self, shard: int, node: Node) -> Iterator[Tuple[str, str]]:
-        state = self.seen.node(node.host)
+        state = self.observation.node(node.host)
         if state is None or not state.reachable:
             yield SILENT, "mapped to data node %s, which doesn't answer" % node_label(node)
         elif state.shards is None:
@@ -343,7 +343,7 @@ class _Shards:
             yield SHARD, "%s, according to HoraeMeta" % unready
 
     def _holders(self, shard: int) -> List[Node]:
-        states = ((node, self.seen.node(node.host)) for node in self.topology.nodes)
+        states = ((node, self.observation.node(node.host)) for node in self.topology.nodes)
         return [node for node, state in states if state is not None and shard in (state.shards or {})]
 
     def _node_label(self, name: str) -> str:

@@ -168,7 +168,7 @@ class Observation:
         return tuple(member.host for member in self.members if member.hung)
 
     @property
-    def lives(self) -> bool:
+    def is_running(self) -> bool:
         """True if the cluster has a leader, or a hung member prevents one."""
         return self.leader is not None or bool(self.hung)
 

@@ -56,7 +56,7 @@ SUSPECT_TIMEOUT = 0.4
 class MemberReading:
     """The result of one member's thread. Leaders are still HoraeMeta's URL and etcd's ID here."""
 
-    seen: MemberStatus
+    member_status: MemberStatus
     leader_url: Optional[str] = None
     status: Optional[Status] = None
     etcd_members: Optional[Tuple[EtcdMember, ...]] = None
@@ -122,7 +122,7 @@ def assemble(topology: Topology, readings: Mapping[str, MemberReading], nodes: T
     urls.update({url: m.host for m in topology.members for url in m.leader_urls})
     members = tuple(
         replace(
-            reading.seen,
+            reading.member_status,
             leader=urls.get(reading.leader_url.rstrip("/"), reading.leader_url) if reading.leader_url else None,
             etcd_leader=_leader_host(reading.status, ids),
         )
@@ -173,7 +173,7 @@ def _read_member(
     # A slow request has used up the common time limit.
     cluster_client = client if routed in (LeaderProbe.UNASKED, LeaderProbe.ANSWERED, LeaderProbe.EMPTY) else Client(timeout)
     return MemberReading(
-        seen=MemberStatus(
+        member_status=MemberStatus(
             host=member.host,
             reachable=answers.reachable,
             etcd_healthy=healthy,

@@ -46,14 +46,14 @@ class Cure:
         # Hosts of the members that hung in the last observation, for observe().
         self.suspects: Tuple[str, ...] = ()
 
-    def judge(self, observation: Observation) -> Observation:
+    def mark_hung(self, observation: Observation) -> Observation:
         """Mark members that hang according to this and the previous observations. Call this once for each observation of a wait."""
         observation = self._stalls.note(observation)
         self.suspects = tuple(member.host for member in observation.members if member.routed is LeaderProbe.SILENT)
         return observation
 
     def act(self, observation: Observation, is_preferred: Callable[[str], bool] = lambda _host: True) -> Optional[str]:
-        """Take the next step on an observation from judge(). Return a sentence about it, or None if there was nothing to do.
+        """Take the next step on an observation from mark_hung(). Return a sentence about it, or None if there was nothing to do.
 
         is_preferred: returns True if a host is preferred as the next leader.
         """

@@ -69,8 +69,8 @@ class HungMember:
         self._why = ""
         self._last_kill: Optional[Tuple[str, float]] = None
 
-    def look(self) -> Observation:
-        return self._cure.judge(transfer.observe_members(self.topology, self.timeout, self._cure.suspects))
+    def observe(self) -> Observation:
+        return self._cure.mark_hung(transfer.observe_members(self.topology, self.timeout, self._cure.suspects))
 
     def end(self, timeout: float = TIMEOUT) -> float:
         """Wait until this member doesn't hang and the cluster has a leader that answers. Return the seconds. Raises TransferRefused.
@@ -86,7 +86,7 @@ class HungMember:
 
     def _poll(self, elapsed: float) -> Optional[str]:
         invocation = self.service.invocation()
-        observation = self.look()
+        observation = self.observe()
         self.others = tuple(host for host in observation.hung if host != self.host)
         state = observation.member(self.host)
         leader_state = etcd_leader(observation)

@@ -127,7 +127,7 @@ class LeaderWait:
         self._cure = Cure(topology)
 
     def poll(self, _elapsed: float) -> Optional[str]:
-        observation = self._cure.judge(transfer.observe_members(self._topology, suspects=self._cure.suspects))
+        observation = self._cure.mark_hung(transfer.observe_members(self._topology, suspects=self._cure.suspects))
         return self._cure.act(observation) or self._missing(observation)
 
     def _missing(self, observation: Observation) -> Optional[str]:
@@ -180,7 +180,7 @@ class NodeShardsWait:
         self._cure = Cure(topology)
 
     def poll(self, elapsed: float) -> Optional[str]:
-        observation = self._cure.judge(observe(self._topology, nodes=[self._host], suspects=self._cure.suspects))
+        observation = self._cure.mark_hung(observe(self._topology, nodes=[self._host], suspects=self._cure.suspects))
         cure_step = self._cure.act(observation)
         if cure_step:
             return cure_step

@@ -33,7 +33,7 @@ LATE_TRY = 1 / 4
 LATEST = 1 / 2
 # Seconds from the check of the locks to the stop of the member, which is the next task. A higher value makes more runs wait.
 STOPPED = 3.0
-LOOK = 0.5
+POLL_INTERVAL = 0.5
 # Seconds, for an etcd whose leader has just changed.
 PATIENCE = 5.0
 
@@ -94,7 +94,7 @@ def _wait_while(is_late: Callable[[ShardLock], bool], topology: Topology, nodes:
             # A single member may not answer for 2 s after its start, even if it was healthy a moment ago.
             return str(error) if elapsed < PATIENCE else None
 
-    return wait(poll, max((node.lock_ttl for node in nodes), default=0) * LATEST, LOOK, clock=clock).elapsed >= LOOK
+    return wait(poll, max((node.lock_ttl for node in nodes), default=0) * LATEST, POLL_INTERVAL, clock=clock).elapsed >= POLL_INTERVAL
 
 
 def release(topology: Topology, node: Node, timeout: float = REQUEST_TIMEOUT) -> None:

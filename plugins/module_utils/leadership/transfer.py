@@ -34,7 +34,7 @@ CURED = 20.0
 TIMEOUT = 60.0
 
 # (a host, the host that led at first) -> whether the host may lead
-Wanted = Callable[[str, str], bool]
+LeaderCondition = Callable[[str, str], bool]
 
 
 class TransferRefused(Failure):
@@ -88,7 +88,7 @@ def stop_refusal(topology: Topology, observation: Observation, host: str) -> Opt
     return "stopping the member on %s would leave %d healthy voting members of %d, and the quorum is %d: %s" % counts
 
 
-def successor(topology: Topology, observation: Observation, may_lead: Wanted, first_leader: str) -> Optional[Member]:
+def successor(topology: Topology, observation: Observation, may_lead: LeaderCondition, first_leader: str) -> Optional[Member]:
     """Return the first member of the inventory that may lead and is healthy, voting and in sync."""
     for member in topology.members:
         eligible = member.host != observation.leader and checks.member_problem(topology, observation, member.host) is None
@@ -107,7 +107,7 @@ class Move:
     def __init__(
         self,
         topology: Topology,
-        may_lead: Wanted,
+        may_lead: LeaderCondition,
         timeout: float = REQUEST_TIMEOUT,
         stopping: Optional[str] = None,
         planned: bool = False,
@@ -141,7 +141,7 @@ class Move:
 
         With `stopping`, also return None without a leader if there is no quorum left that a stop could cost.
         """
-        observation = self._cure.judge(observe_members(self._topology, self._timeout, self._cure.suspects))
+        observation = self._cure.mark_hung(observe_members(self._topology, self._timeout, self._cure.suspects))
         self.leader, self.blocked = observation.leader, ()
         # A hung leader counts as the first leader too. Once it has handed over, no other move is needed.
         self.before = self.before or observation.leader
@@ -224,7 +224,7 @@ class TransferRequest:
         if host is not None and topology.member(host) is None:
             members = ", ".join(member.host for member in topology.members)
             raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (host, members))
-        rules: Dict[str, Wanted] = {
+        rules: Dict[str, LeaderCondition] = {
             "away": lambda name, _first_leader: name != host,
             "at": lambda name, _first_leader: name == host,
             "moved": anybody_else,

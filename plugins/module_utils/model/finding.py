@@ -43,10 +43,10 @@ class Rule:
 
     id: str
     severity: str
-    look: Callable[..., Faults]
+    check: Callable[..., Faults]
 
     def __call__(self, *facts: Any) -> List[Finding]:
-        return [Finding(self.id, tuple(hosts), mistake, change, self.severity) for hosts, mistake, change in self.look(*facts)]
+        return [Finding(self.id, tuple(hosts), mistake, change, self.severity) for hosts, mistake, change in self.check(*facts)]
 
 
 def rule(rule_id: str, severity: str = ERROR) -> Callable[[Callable[..., Faults]], Rule]:

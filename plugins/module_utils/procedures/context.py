@@ -132,7 +132,7 @@ class Context:
         gate = verify.Gate(self.topology, dry=self.check_mode, away=(*self.away, *away), **conditions)
         result = verify.passed(gate, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
         self.warnings += ["%s. Without --check, the run would wait for this" % note for note in result.notes]
-        return result.seen
+        return result.observation
 
     def _required(self, daemon: Optional[Value], description: str) -> Value:
         if daemon is None:

@@ -54,13 +54,13 @@ def remove(topology: Topology, name: str, timeout: float, check_mode: bool = Fal
     observation = settled(topology, timeout, SETTLE)
     entries = observation.etcd_members or ()
     entry = next((candidate for candidate in entries if name in (candidate.name, "%x" % candidate.id)), None)
-    if entry is None and observation.lives:
+    if entry is None and observation.is_running:
         return False
     if any(member.name == name for member in topology.members):
         raise MembershipRefused("%s is still in the inventory. Remove its host from the group horaemeta and run the same command again" % name)
     quorum_problem = _quorum_problem(observation, len(entries) - 1 if entry else len(topology.members))
     others = [other.name or "%x" % other.id for other in entries if other is not entry and not any(other.is_at(member) for member in topology.members)]
-    if quorum_problem and observation.lives and others:
+    if quorum_problem and observation.is_running and others:
         # The quorum includes members that aren't in the inventory, so their state is unknown.
         raise MembershipRefused(
             "%s is missing from the inventory as well, and the remaining members are no quorum. Put the running hosts back into the group horaemeta "
@@ -104,7 +104,7 @@ def _move_leadership(topology: Topology, observation: Observation, entry: EtcdMe
 def _quorum_problem(observation: Observation, others: int) -> Optional[str]:
     """Return why the other members are no quorum, or None. others: their number in the member list."""
     voting = sum(member.voting for member in observation.members)
-    if observation.lives and voting > others // 2:
+    if observation.is_running and voting > others // 2:
         return None
     return (
         "%d of %d other members are healthy, which is no quorum. Repair one of them first. "

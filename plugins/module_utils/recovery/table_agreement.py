@@ -73,7 +73,7 @@ class TableAgreement:
         metadata_age: seconds since the metadata was restored, if it was.
         """
         restored_at = datetime.now() - timedelta(seconds=metadata_age or 0)
-        unopened, node = self.look(0 if check_mode else PATIENCE), self._node
+        unopened, node = self.find_unopened(0 if check_mode else PATIENCE), self._node
         names = [table.name for table in unopened.missing]
         # An unmounted disk or an unavailable bucket looks the same.
         is_certain = unopened.proved and node.wal == node.store == "Local"
@@ -88,7 +88,7 @@ class TableAgreement:
             self.forget(unopened)
         return names, unopened.stuck or (metadata_age is not None and opened_before(self._log, restored_at))
 
-    def look(self, patience: float = PATIENCE, clock: Clock = time) -> UnopenedTables:
+    def find_unopened(self, patience: float = PATIENCE, clock: Clock = time) -> UnopenedTables:
         """Wait until each shard is open or has a missing table, then return the missing tables. The final test reports shards that are neither."""
         mapped: List[int] = []
         refused: Set[Tuple[int, int]] = set()

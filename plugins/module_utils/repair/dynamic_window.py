@@ -91,7 +91,7 @@ class DynamicWindow:
             self._depose(schedules)
 
     def _closed(self, _elapsed: float) -> Optional[str]:
-        observation = self._seen = self._cure.judge(observe(self._topology, self._timeout, nodes=()))
+        observation = self._seen = self._cure.mark_hung(observe(self._topology, self._timeout, nodes=()))
         if observation.hung and not self._asked:
             # A hung leader still accepts this change, and its successor must load the type static.
             self._asked = self._set_static(observation)

@@ -128,7 +128,7 @@ def _is_left_dynamic(cluster: ClusterStatus, operator_places: Places) -> bool:
 @dataclass(frozen=True)
 class _Static:
     topology: Topology
-    seen: Observation
+    observation: Observation
     cluster: ClusterStatus
     given: Places
     unmapped: Tuple[int, ...]
@@ -162,16 +162,16 @@ class _Static:
         return node.host if node else name
 
     def _own(self, node: Node) -> Mapping[int, str]:
-        state = self.seen.node(node.host)
+        state = self.observation.node(node.host)
         return (state.shards if state else None) or {}
 
     def _members(self) -> Iterator[str]:
         """Require healthy members: a change of leader while the type is dynamic would move shards away from their data."""
-        for problem in checks.member_problems(self.topology, self.seen):
+        for problem in checks.member_problems(self.topology, self.observation):
             yield "not all members are healthy: %s" % problem
 
     def _misplaced(self, places: Places) -> Iterator[str]:
-        leader = self.topology.member(self.seen.leader or "")
+        leader = self.topology.member(self.observation.leader or "")
         for shard, names in sorted((self.cluster.view or {}).items()):
             if len(names) > 1:
                 node_labels = ", ".join(checks.node_named(self.topology, name) for name in names)
@@ -212,8 +212,8 @@ class _Static:
                     "check horaedb_server_addr and horaedb_grpc_port, which form its name" % (shards_are(shards), name)
                 )
                 continue
-            problem = checks.node_problem(self.topology, self.seen, node.host)
-            state = self.seen.node(node.host)
+            problem = checks.node_problem(self.topology, self.observation, node.host)
+            state = self.observation.node(node.host)
             if problem is None and (state is None or state.shards is None):
                 problem = checks.Problem(checks.NODE, "data node %s doesn't report its shards" % checks.node_label(node))
             if problem is not None:

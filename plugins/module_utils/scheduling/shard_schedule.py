@@ -22,7 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.leader 
 
 # Seconds. A leader that is frozen within 5 s of its election panics, and routing fails for 16 s (measured on 2.1.0).
 SETTLED = 10.0
-LOOK = 1.0
+POLL_INTERVAL = 1.0
 
 
 def at_work(topology: Topology, host: Optional[str], timeout: float) -> Dict[str, Any]:
@@ -94,5 +94,5 @@ class ShardSchedule:
                 raise SchedulingRefused("HoraeMeta's leader changed from %s to %s. Run the same command again" % (host, current_host))
             return None if elapsed >= SETTLED else "the leader may have been elected a moment ago"
 
-        wait(poll, SETTLED + self._timeout, LOOK, clock=self._clock)
+        wait(poll, SETTLED + self._timeout, POLL_INTERVAL, clock=self._clock)
         return leader.client_of(self._topology, host, self._timeout)

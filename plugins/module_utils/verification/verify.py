@@ -77,15 +77,15 @@ class Gate:
     # Also wait until new data nodes of a dynamic cluster have shards.
     settled: bool = False
 
-    def look(self, cure: Cure, lost: Callable[[Observation], Collection[int]] = lambda _observation: ()) -> Tuple[Observation, List[Problem]]:
+    def check(self, cure: Cure, lost: Callable[[Observation], Collection[int]] = lambda _observation: ()) -> Tuple[Observation, List[Problem]]:
         """Read the cluster and return its problems. lost: returns the shards that are no longer waited for."""
         if self.scope == MEMBERS:
-            observation = cure.judge(observe(self.topology, self.request_timeout, nodes=(), cluster=False, suspects=cure.suspects))
+            observation = cure.mark_hung(observe(self.topology, self.request_timeout, nodes=(), cluster=False, suspects=cure.suspects))
             return observation, checks.member_problems(self.topology, observation, self.away)
         if self.scope == NODES:
             observation = observe(self.topology, self.request_timeout, members=(), cluster=False)
             return observation, checks.node_problems(self.topology, observation, self.without)
-        observation = cure.judge(observe(self.topology, self.request_timeout, suspects=cure.suspects))
+        observation = cure.mark_hung(observe(self.topology, self.request_timeout, suspects=cure.suspects))
         return observation, checks.problems(self.topology, observation, self.expect, self.without, self.away, lost(observation))
 
 
@@ -108,7 +108,7 @@ class _Lost:
 class Passed:
     """A successful wait. `notes`: problems that check mode ignores."""
 
-    seen: Observation
+    observation: Observation
     notes: Tuple[str, ...]
     elapsed: float
 
@@ -133,7 +133,7 @@ def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
 
     def poll(elapsed: float) -> Optional[str]:
         nonlocal observation, problems, hopeless_since, hung_since
-        observation, problems = gate.look(cure, lambda current: lost.permanently(current, elapsed))
+        observation, problems = gate.check(cure, lambda current: lost.permanently(current, elapsed))
         if gate.settled and not gate.dry and elapsed < moved_shards.JOINS:
             problems += [
                 Problem(checks.SHARD, "data node %s has joined, but has no shard yet" % host) for host in moved_shards.joining(gate.topology, observation)
@@ -170,7 +170,7 @@ class Proved:
 
 def proved(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Proved:
     """Write, flush and read through every data node. Raises Failed."""
-    proof = write_read_test.WriteReadTest(topology, lambda: not Gate(topology).look(Cure(topology))[1], login=login)
+    proof = write_read_test.WriteReadTest(topology, lambda: not Gate(topology).check(Cure(topology))[1], login=login)
     heading = "cluster %s looks ready but doesn't work" % topology.cluster
     try:
         waited = wait(proof.poll, timeout, interval)

@@ -100,7 +100,7 @@ class _Maker:
     """Removes the keys that have variables from a copy of the tree. The remaining keys become settings."""
 
     def __init__(self, schema: Schema, tree: dict[str, Any], environment: Mapping[str, str], show_secrets: bool) -> None:
-        self._judge = schema
+        self._schema = schema
         self._check = check.Check(schema, tree, None, environment)
         self._tree = tree
         self._rest = copy.deepcopy(tree)
@@ -116,7 +116,7 @@ class _Maker:
         variables["horaemeta_client_port"] = port_of(urls["advertise-client-urls"])
         variables["horaemeta_peer_port"] = port_of(urls["advertise-peer-urls"])
         variables.update(self._plain())
-        if variables["horaemeta_node_name"] == self._judge.paths["node-name"].default:
+        if variables["horaemeta_node_name"] == self._schema.paths["node-name"].default:
             variables["horaemeta_node_name"] = "horaemeta-%s" % installed.hostname
         return variables
 
@@ -143,9 +143,9 @@ class _Maker:
         return variables
 
     def settings(self, unknown_keys: list[str]) -> dict[str, Any]:
-        for path in (*_inventory_keys(self._judge.daemon), *unknown_keys):
+        for path in (*_inventory_keys(self._schema.daemon), *unknown_keys):
             self._take(path.split("."))
-        self._drop_same({path: node.default for path, node in self._judge.paths.items() if isinstance(node, Key)})
+        self._drop_same({path: node.default for path, node in self._schema.paths.items() if isinstance(node, Key)})
         remaining: dict[str, Any] = self._masked(_without_empty(self._rest, self._tree), ())
         return remaining
 
@@ -153,12 +153,12 @@ class _Maker:
         """Return the value, or an expression with a vault variable if it is secret."""
         if not secret or self._show:
             return value
-        variable = "vault_%s_%s" % (self._judge.daemon, re.sub(r"\W", "_", name).lower())
+        variable = "vault_%s_%s" % (self._schema.daemon, re.sub(r"\W", "_", name).lower())
         self.notes.append("Put the value of %s into a vault as %s." % (name, variable))
         return "{{ %s }}" % variable
 
     def _plain(self) -> dict[str, Any]:
-        rows = [row for row in values_of_keys(self._judge.daemon) if not row.follows]
+        rows = [row for row in values_of_keys(self._schema.daemon) if not row.follows]
         for row in rows:
             self._take(row.key.split("."))
         return {row.name: self._check.value(row.key) for row in rows}
@@ -172,7 +172,7 @@ class _Maker:
     def _drop_same(self, values: Mapping[str, Any]) -> None:
         """Remove keys that have these values, except in tables that require all of their keys."""
         for path, value in values.items():
-            table = self._judge.paths.get(path.rpartition(".")[0])
+            table = self._schema.paths.get(path.rpartition(".")[0])
             tree: Any = self._rest
             for step in path.split("."):
                 tree = tree.get(step) if isinstance(tree, dict) else None
@@ -182,7 +182,7 @@ class _Maker:
     def _masked(self, tree: Any, path: Any) -> Any:
         if isinstance(tree, dict):
             return {name: self._masked(value, (*path, name)) for name, value in tree.items()}
-        node = self._judge.paths.get(".".join(path))
+        node = self._schema.paths.get(".".join(path))
         secret = node.secret if isinstance(node, Key) else bool(path and _SECRET.search(path[-1]))
         return (
             self.hidden(tree, ".".join(path), secret) if secret or self._show or not isinstance(tree, str) else schema_values.masked(tree)

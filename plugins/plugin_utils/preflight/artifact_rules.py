@@ -16,7 +16,7 @@ from typing import Any, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import (
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
     FETCHING,
     FindNeedle,
     fetching_of,

@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.running_
 
 def is_running(observed: Observation) -> bool:
     """Return whether there is a cluster to compare with: one with a leader that all healthy members agree on, or with a hung leader."""
-    return observed.lives
+    return observed.is_running
 
 
 def known_nodes(observed: Observation) -> Tuple[str, ...]:

@@ -20,7 +20,7 @@ def rules_of(*modules: ModuleType) -> tuple[Rule, ...]:
         value
         for module in modules
         for value in vars(module).values()
-        if isinstance(value, Rule) and value.look.__module__ == module.__name__
+        if isinstance(value, Rule) and value.check.__module__ == module.__name__
     )
 
 

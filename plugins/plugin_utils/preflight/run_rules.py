@@ -76,7 +76,7 @@ def restore(topology: Topology, observed: Observation, run_hosts: Sequence[str])
             "again: horaedb.cluster.replace_member -e horaemeta_replace=%s." % ",".join(left_out),
         )
     voting = sum(member.voting for member in observed.members)
-    if observed.lives or voting > len(topology.members) // 2:
+    if observed.is_running or voting > len(topology.members) // 2:
         yield (
             (),
             "HoraeMeta has a quorum (%d of %d members), so a restore would undo later changes." % (voting, len(topology.members)),

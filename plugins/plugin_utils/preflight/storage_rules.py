@@ -33,7 +33,7 @@ class StorageFacts:
     """The input of these rules. `tried`: host -> `storage` as returned by M(storage_check). `taken`: the storage that the operator takes over, or empty."""
 
     topology: Topology
-    seen: Observation
+    observation: Observation
     states: Mapping[str, HostState]
     tried: Mapping[str, Mapping[str, Any]]
     taken: str = ""
@@ -54,12 +54,12 @@ class StorageFacts:
         """No cluster is running and all members' disks are empty, so HoraeMeta would start from nothing."""
         members = self.topology.members
         all_empty = all(member.host in self.states and not self.states[member.host].member_holds for member in members)
-        return bool(members) and all_empty and not live_rules.is_running(self.seen)
+        return bool(members) and all_empty and not live_rules.is_running(self.observation)
 
     @property
     def new(self) -> bool:
         """No data node has ever joined the cluster."""
-        return self.fresh or (live_rules.is_running(self.seen) and not live_rules.known_nodes(self.seen))
+        return self.fresh or (live_rules.is_running(self.observation) and not live_rules.known_nodes(self.observation))
 
     def of(self, key: str) -> Any:
         """Return the first value of this key that isn't None."""
@@ -94,7 +94,7 @@ class StorageFacts:
     def ours(self) -> bool:
         # If all members' hosts were reinstalled, their machine IDs differ from the mark. Then a data node that already uses this storage proves the
         # ownership, if the members are empty or a data node is running. Otherwise the whole cluster may be a clone.
-        serves = any(node.reachable for node in self.seen.nodes)
+        serves = any(node.reachable for node in self.observation.nodes)
         machines = {} if self.configured in self.former and (self.fresh or serves) else self.machines
         return self.owner is not None and owner_mark.is_ours(self.topology, machines, self.running, self.owner)
 
@@ -183,7 +183,7 @@ def moved_store(storage: StorageFacts) -> Faults:
 @rule("store.copied")
 def copied_store(storage: StorageFacts) -> Faults:
     """Find a copy that the running data nodes don't write to. The same bucket and prefix at another endpoint may be the same storage."""
-    running = [node.host for node in storage.seen.nodes if node.reachable]
+    running = [node.host for node in storage.observation.nodes if node.reachable]
     files = [storage.states[host].runs.get("horaedb", {}) for host in running if host in storage.states]
     places = {_object_location(file).rpartition(" ")[2] for file in files if file.get(BUCKET)}
     # For hosts outside of this run, only the mark contains the storage.
@@ -209,7 +209,7 @@ def moved_wal(storage: StorageFacts) -> Faults:
     texts = (file.get("analytic.wal.kafka.client.boost_brokers", "") for file in storage.files)
     former = sorted({broker for text in texts for broker in re.findall(r'[^\[\]", ]+', text)})
     # If no data node is running, an assignment record proves that the cluster was in use and has topics.
-    has_record = storage.seen.cluster is not None and storage.seen.cluster.record is not None
+    has_record = storage.observation.cluster is not None and storage.observation.cluster.record is not None
     marked_id = (storage.owner or {}).get("kafka") if storage.ours else None
     same_kafka = not marked_id or storage.of("kafka") in (None, marked_id)
     if not (former or has_record) or set(former) & set(brokers) or (storage.of("topics") and same_kafka):
@@ -225,7 +225,7 @@ def moved_wal(storage: StorageFacts) -> Faults:
 @rule("wal.joining")
 def nodes_joining(storage: StorageFacts) -> Faults:
     """Refuse to add several data nodes at once. A node that joins takes shards from others, and the next one may return them to their former owner."""
-    topology, observed = storage.topology, storage.seen
+    topology, observed = storage.topology, storage.observation
     if topology.static or observed.cluster is None or observed.cluster.record is None:
         return
     known_names, reachable = live_rules.known_nodes(observed), [node.host for node in observed.nodes if node.reachable]

@@ -53,7 +53,7 @@ def read_cluster(action: Any, request: Mapping[str, Any], variables: dict[str, A
     If this isn't possible or fails, run the module itself, which reports the error.
     """
     if action._connection.is_pipelining_enabled():
-        params = {name: request.get(name, spec.get("default")) for name, spec in options.LOOK.items()}
+        params = {name: request.get(name, spec.get("default")) for name, spec in options.READ_ARGUMENTS.items()}
         # If the host's command ends before it has read all input, ssh reports the host as unreachable.
         result = action._low_level_execute_command(python_of(action, variables) + " || cat >/dev/null", in_data=program(params))
         try:

@@ -41,7 +41,7 @@ def test_a_leader_outside_the_inventory_is_reported_by_its_etcd_name(world):
     """If its leader was removed from the inventory, a running cluster must not be treated as down and changed."""
     without_leader = replace(world.topology, members=world.topology.members[1:])
     observation = observe(without_leader, identify=True)
-    assert (observation.leader, observation.lives, observation.cluster) == ("name-meta1", True, None)
+    assert (observation.leader, observation.is_running, observation.cluster) == ("name-meta1", True, None)
     assert [member.name for member in observation.etcd_members] == ["name-meta1", "name-meta2", "name-meta3"]
     assert any("name-meta1" in str(problem) for problem in checks.problems(without_leader, observation))
 

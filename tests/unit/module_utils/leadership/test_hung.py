@@ -117,7 +117,7 @@ def test_the_hung_state_survives_a_json_round_trip(world):
     decoded = Observation.from_dict(json.loads(json.dumps(observation.to_dict())))
     assert decoded.hung == ("meta1",)
     assert decoded.member("meta1").routed is LeaderProbe.SILENT
-    assert decoded.lives
+    assert decoded.is_running
 
 
 @pytest.mark.parametrize("reported_leader", ["meta2", ""])
@@ -138,7 +138,7 @@ def test_a_leader_is_not_hung_because_a_follower_reports_another_leader(world, r
     world.members["meta3"].names, clock = reported_leader, Clock()
     cure = Cure(world.topology, clock=clock)
     for clock.now in (0, 6, 10.5, 20, 60):
-        observation = cure.judge(observe(world, nodes=()))
+        observation = cure.mark_hung(observe(world, nodes=()))
         assert (observation.hung, cure.act(observation)) == ((), None)
     assert world.moves == []
 
@@ -217,16 +217,16 @@ def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta1")
     cure = Cure(world.topology, 2.0)
-    assert "named meta1" in cure.act(cure.judge(observe(world, nodes=(), cluster=False)))
+    assert "named meta1" in cure.act(cure.mark_hung(observe(world, nodes=(), cluster=False)))
     assert world.revoked == [77]
-    assert cure.act(cure.judge(observe(world, nodes=(), cluster=False))) is None
+    assert cure.act(cure.mark_hung(observe(world, nodes=(), cluster=False))) is None
 
 
 def test_a_leader_key_that_names_the_etcd_leader_is_kept(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta2")
     cure = Cure(world.topology, 2.0)
-    assert cure.act(cure.judge(observe(world, nodes=(), cluster=False))) is None
+    assert cure.act(cure.mark_hung(observe(world, nodes=(), cluster=False))) is None
     assert world.revoked == []
 
 
@@ -236,7 +236,7 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
     world.broken["/api/v1/etcd/moveLeader"] = SWALLOWED
     cure = Cure(world.topology, 0.5, clock)
     for clock.now in (0, 10.5):
-        observation = cure.judge(observe(world, nodes=(), cluster=False))
+        observation = cure.mark_hung(observe(world, nodes=(), cluster=False))
         cure.act(observation)
     assert (observation.hung, world.moves) == (("meta1",), [("meta1", "meta2")])
 
@@ -244,7 +244,7 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
 def test_the_cure_changes_nothing_in_a_healthy_cluster(world):
     world.set_leader_key("meta3")
     cure = Cure(world.topology, 2.0)
-    assert cure.act(cure.judge(observe(world))) is None
+    assert cure.act(cure.mark_hung(observe(world))) is None
     assert (world.moves, world.revoked) == ([], [])
 
 
@@ -265,7 +265,7 @@ def test_the_readiness_check_waits_for_a_keeper_to_end_the_hang(world, monkeypat
         return original(requested_from, name)
 
     world.move = move_and_be_killed
-    assert verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05).seen.leader == "meta2"
+    assert verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05).observation.leader == "meta2"
 
 
 def test_check_mode_does_not_move_the_leadership_of_a_hung_leader(world):

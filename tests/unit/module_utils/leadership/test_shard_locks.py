@@ -107,7 +107,7 @@ def test_an_unreachable_etcd_delays_a_restart_only_briefly(world):
     for member in world.members.values():
         member.stop()
     shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), timeout=0.2, clock=clock)
-    assert clock.now == pytest.approx(shard_locks.PATIENCE, abs=shard_locks.LOOK)
+    assert clock.now == pytest.approx(shard_locks.PATIENCE, abs=shard_locks.POLL_INTERVAL)
 
 
 def test_a_stopped_node_leaves_no_lock_behind(world):

@@ -73,10 +73,10 @@ def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: TableWorld, t
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
     log.write_text(START_LINE + 9 * MISSING_TABLE_LINE % (*9 * (12, 3),) + START_LINE + started_line() + MISSING_TABLE_LINE % (11, 3))
-    assert agreement(tables, log).look(0).missing == ()
+    assert agreement(tables, log).find_unopened(0).missing == ()
     with log.open("a") as stream:
         stream.write(MISSING_TABLE_LINE % (11, 3))
-    report = agreement(tables, log).look(0)
+    report = agreement(tables, log).find_unopened(0)
     assert ([table.name for table in report.missing], report.mapped, report.listed) == (["dropped"], (0, 3, 6), 3)
     assert report.stuck and report.proved
     tables.listed[3] = {12: "also_kept", 13: "dropped"}
@@ -86,7 +86,7 @@ def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: TableWorld, t
     agreement(tables, log).forget(report)
     assert tables.listed == {0: {10: "kept"}, 3: {12: "also_kept"}, 6: {}}
     # If the run is killed before the node's restart, the next run has nothing to forget but still restarts the node.
-    next_report = agreement(tables, log).look(0)
+    next_report = agreement(tables, log).find_unopened(0)
     assert (next_report.missing, next_report.stuck) == ((), True)
 
 
@@ -97,7 +97,7 @@ def test_a_newly_created_table_does_not_prove_the_disk_is_mounted(tables: TableW
     started = (datetime.now() - timedelta(seconds=60)).strftime("%Y-%m-%d %H:%M:%S.000 INFO [src/server/src/server.rs:1] started\n")
     log.write_text(START_LINE + started + "".join(2 * MISSING_TABLE_LINE % (*2 * missing,) for missing in ((10, 0), (11, 3), (12, 3))))
     tables.listed[6] = {20: "made_since"}
-    report = agreement(tables, log).look(0)
+    report = agreement(tables, log).find_unopened(0)
     assert len(report.missing) == 3 and not report.proved
 
 
@@ -128,7 +128,7 @@ def test_the_wait_for_missing_tables_outlasts_the_request_timeout(tables: TableW
     log = tmp_path / "horaedb.log"
     tables.nodes["db1"].shards[3] = "Opening"
     threading.Timer(1.5, lambda: log.write_text(START_LINE + 2 * MISSING_TABLE_LINE % (*2 * (11, 3),))).start()
-    report = TableAgreement(tables.topology, "db1", str(log), 0.5).look(10)
+    report = TableAgreement(tables.topology, "db1", str(log), 0.5).find_unopened(10)
     assert [table.name for table in report.missing] == ["dropped"]
 
 
@@ -136,7 +136,7 @@ def test_an_open_shard_has_no_missing_tables(tables: TableWorld, tmp_path: pathl
     """Log entries from before the shard opened are outdated."""
     log = tmp_path / "horaedb.log"
     log.write_text(START_LINE + 5 * MISSING_TABLE_LINE % (*5 * (11, 3),))
-    assert agreement(tables, log).look(0).missing == ()
+    assert agreement(tables, log).find_unopened(0).missing == ()
 
 
 def test_a_node_that_opened_shards_before_the_restore_is_detected(tmp_path: pathlib.Path) -> None:

@@ -41,7 +41,7 @@ class SchedulerWorld(World):
 @pytest.fixture
 def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[SchedulerWorld]:
     monkeypatch.setattr(shard_schedule, "SETTLED", 0.2)
-    monkeypatch.setattr(shard_schedule, "LOOK", 0.05)
+    monkeypatch.setattr(shard_schedule, "POLL_INTERVAL", 0.05)
     scheduler = SchedulerWorld()
     yield scheduler
     scheduler.stop()

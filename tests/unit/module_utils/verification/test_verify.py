@@ -36,7 +36,7 @@ def run_write_read_test(world, timeout=1.0):
 
 def test_a_healthy_cluster_passes_after_three_polls(world):
     passed = pass_gate(world)
-    assert passed.seen.leader == "meta1"
+    assert passed.observation.leader == "meta1"
     assert passed.notes == ()
     assert [call.host for call in world.calls if call.path == "/debug/shards"].count("db1") == 3
 
@@ -177,7 +177,7 @@ def test_a_table_known_only_to_horaemeta_is_deleted_and_recreated(world, monkeyp
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
     world.listed_only.add(write_read_test.TABLES[0])
     world.members["meta1"].api.stop()
-    monkeypatch.setattr(verify.Gate, "look", lambda _gate, _cure: (None, []))
+    monkeypatch.setattr(verify.Gate, "check", lambda _gate, _cure: (None, []))
     notes = run_write_read_test(world, timeout=5).notes
     assert "horaedb_cluster_smoke of the write-read test was incomplete" in notes[0]
     assert "ansible-playbook horaedb.cluster.restart" in notes[0], "the shard's version differs until then"
@@ -340,7 +340,7 @@ def test_a_node_that_does_not_answer_the_insert_is_named(world, monkeypatch):
 
 
 def write_record(world):
-    observation = pass_gate(world).seen
+    observation = pass_gate(world).observation
     new_record = verify.assignment_of(world.topology, observation)
     verify.write_record(world.topology, observation, new_record, 1.0)
     return observation, new_record

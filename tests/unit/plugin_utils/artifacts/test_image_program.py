@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import skopeo
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binaries import FETCHING, fetching_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import FETCHING, fetching_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_program import ImageProgram
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import image_reference
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry, Skopeo, host_of, meaning

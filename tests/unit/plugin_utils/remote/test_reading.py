@@ -56,7 +56,7 @@ def test_the_fast_path_matches_the_module_without_the_collection_installed(world
     action, arguments = FakeAction(), {"topology": world.topology.to_dict(), "journal": 3}
     result = reading.read_cluster(action, arguments, {"ansible_python_interpreter": "echo Welcome; python3"})
     assert action.modules == []
-    params = {name: arguments.get(name, spec.get("default")) for name, spec in options.LOOK.items()}
+    params = {name: arguments.get(name, spec.get("default")) for name, spec in options.READ_ARGUMENTS.items()}
     assert result == json.loads(json.dumps(cluster_info(params)))
     assert result["summary"]["leader"] == "meta1"
 
