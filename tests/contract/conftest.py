@@ -1,5 +1,5 @@
-"""Stories: each story runs one cluster through a sequence of events, and tests check what it recorded.
-Stories mostly wait, so all stories that the selected tests need run in parallel.
+"""Each scenario runs a cluster through a sequence of events, and tests check its results.
+Scenarios mostly wait, so all scenarios that the selected tests need run in parallel.
 """
 
 from __future__ import annotations
@@ -16,40 +16,40 @@ from typing import Any, Callable, Dict, Iterator, List, Optional
 
 import pytest
 from harness.cluster import Binaries, Cluster, Settings, build_simulator, find_etcd
-from harness.network import NoNetwork, enter
-from harness.records import FOLDER, Records, Told, said_of_version, versions
+from harness.network import NetworkUnavailable, enter
+from harness.records import FOLDER, Records, TrackedResults, daemon_versions, version_output
 from harness.storage import Bucket, Store, kafka
 
 # Clusters running at the same time. With eight on two cores, simulated or real, locks and heartbeats were sometimes too late.
-AT_ONCE, REAL_AT_ONCE = 5, 4
+PARALLEL_SIMULATED, PARALLEL_REAL = 5, 4
 # The environment variable that overrides this number.
-STORIES = "HORAE_STORIES"
+PARALLEL_VARIABLE = "HORAE_CONTRACT_JOBS"
 # The environment variable that makes a run with real daemons update the records.
-RECORD = "HORAE_RECORD"
+RECORD_VARIABLE = "HORAE_RECORD"
 
-Story = Callable[["Stage"], Any]
+Scenario = Callable[["ScenarioContext"], Any]
 RECORDS = pytest.StashKey[Records]()
-# About every fiftieth election of real daemons deadlocks the new leader (docs/troubleshooting.md), and the tests can't resolve it. The results of such a story
-# are useless, so it is repeated, with at most this number of attempts, and listed in the summary. Simulators hang only on request.
-TELLINGS = 3
-RETOLD = pytest.StashKey[List[str]]()
+# About every fiftieth election of real daemons deadlocks the new leader (docs/troubleshooting.md), and the tests can't resolve it. The results of such a
+# scenario are useless, so it is repeated, with at most this number of attempts, and listed in the summary. Simulators hang only on request.
+MAX_ATTEMPTS = 3
+RETRIES = pytest.StashKey[List[str]]()
 
 
-class Stage:
-    """The environment of a story: its clusters are stopped when it ends."""
+class ScenarioContext:
+    """The environment of a scenario: its clusters are stopped when it ends."""
 
     def __init__(self, root: pathlib.Path, binaries: Binaries, store: Store) -> None:
         self.root = root
         self.binaries = binaries
         self._store = store
         self._clusters: List[Cluster] = []
-        self._open = contextlib.ExitStack()
+        self._cleanup = contextlib.ExitStack()
         self._bucket: Optional[Bucket] = None
 
     def cluster(self, **settings: Any) -> Cluster:
         cluster = Cluster(self.root / ("c%d" % len(self._clusters)), self.binaries, Settings(**settings))
         self._clusters.append(cluster)
-        self._open.callback(cluster.stop)
+        self._cleanup.callback(cluster.stop)
         return cluster
 
     def bucket(self) -> Bucket:
@@ -58,24 +58,24 @@ class Stage:
 
     def shared_storage(self) -> Dict[str, Any]:
         """Return the settings of a cluster with S3 and Kafka."""
-        broker = self._open.enter_context(kafka(self.root / "kafka", self.binaries.real))
+        broker = self._cleanup.enter_context(kafka(self.root / "kafka", self.binaries.real))
         return {"store": self.bucket().settings(), "wal": {"type": "Kafka", "kafka": {"client": {"boost_brokers": [broker]}}}}
 
-    def hung(self) -> List[str]:
-        return [name for cluster in self._clusters for name in cluster.hung()]
+    def hung_members(self) -> List[str]:
+        return [name for cluster in self._clusters for name in cluster.hung_members()]
 
-    def said(self) -> str:
-        return "\n".join(cluster.said() for cluster in self._clusters)
+    def describe(self) -> str:
+        return "\n".join(cluster.describe() for cluster in self._clusters)
 
     def close(self) -> None:
-        self._open.close()
+        self._cleanup.close()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "story(function): the story whose outcome the test judges")
-    config.addinivalue_line("markers", "unrecorded(why): no case to be held against the real daemons")
+    config.addinivalue_line("markers", "scenario(function): the scenario whose results the test checks")
+    config.addinivalue_line("markers", "unrecorded(reason): don't compare the test's results with the records of the real daemons")
     config.stash[RECORDS] = Records()
-    config.stash[RETOLD] = []
+    config.stash[RETRIES] = []
 
 
 @pytest.fixture(scope="session")
@@ -84,13 +84,13 @@ def binaries(tmp_path_factory: pytest.TempPathFactory) -> Binaries:
     find_etcd()
     meta, db = os.environ.get("HORAE_META_BIN"), os.environ.get("HORAE_DB_BIN")
     if meta and db:
-        daemons = Binaries(meta, db, real="simulator" not in said_of_version(meta, "--version"))
+        daemons = Binaries(meta, db, real="simulator" not in version_output(meta, "--version"))
     elif meta or db:
-        raise AssertionError("set both HORAE_META_BIN and HORAE_DB_BIN, or none of them")
+        raise AssertionError("set both HORAE_META_BIN and HORAE_DB_BIN, or neither")
     else:
         daemons = build_simulator(tmp_path_factory.mktemp("bin"))
-    if os.environ.get(RECORD) and not daemons.real:
-        raise AssertionError("%s writes what real daemons do: set HORAE_META_BIN and HORAE_DB_BIN to them" % RECORD)
+    if os.environ.get(RECORD_VARIABLE) and not daemons.real:
+        raise AssertionError("%s requires real daemons: set HORAE_META_BIN and HORAE_DB_BIN to their binaries" % RECORD_VARIABLE)
     return daemons
 
 
@@ -98,88 +98,88 @@ def binaries(tmp_path_factory: pytest.TempPathFactory) -> Binaries:
 def store() -> Iterator[Store]:
     try:
         enter()
-    except NoNetwork as error:
+    except NetworkUnavailable as error:
         pytest.exit(str(error), returncode=pytest.ExitCode.USAGE_ERROR)
     store = Store()
     yield store
     store.close()
 
 
-def tell(story: Story, root: pathlib.Path, binaries: Binaries, store: Store, retold: List[str]) -> Any:
-    for attempt in range(1, TELLINGS + 1):
-        home = root / ("%s-%d" % (root.name, attempt))
-        home.mkdir()
-        stage = Stage(home, binaries, store)
+def run_scenario(scenario: Scenario, root: pathlib.Path, binaries: Binaries, store: Store, retries: List[str]) -> Any:
+    for attempt in range(1, MAX_ATTEMPTS + 1):
+        attempt_dir = root / ("%s-%d" % (root.name, attempt))
+        attempt_dir.mkdir()
+        context = ScenarioContext(attempt_dir, binaries, store)
         try:
-            return story(stage)
+            return scenario(context)
         except Exception as error:
-            hung = stage.hung() if binaries.real else []
-            if not hung or attempt == TELLINGS:
-                error.add_note(stage.said())
+            hung_members = context.hung_members() if binaries.real else []
+            if not hung_members or attempt == MAX_ATTEMPTS:
+                error.add_note(context.describe())
                 raise
-            retold.append("%s, because %s hung after an election (%s)" % (story.__name__, ", ".join(hung), error))
+            retries.append("%s, because %s hung after an election (%s)" % (scenario.__name__, ", ".join(hung_members), error))
         finally:
-            stage.close()
-            # Up to 730 MB per story, most of it from etcd. Keep the logs next to it, for finding out why a story failed.
-            for data in home.glob("c*/*/data/*/"):
-                shutil.rmtree(data, ignore_errors=True)
-    raise AssertionError("unreachable: the last telling returns or raises")
+            context.close()
+            # Up to 730 MB per scenario, most of it from etcd. Keep the logs next to it, for finding out why a scenario failed.
+            for data_dir in attempt_dir.glob("c*/*/data/*/"):
+                shutil.rmtree(data_dir, ignore_errors=True)
+    raise AssertionError("unreachable: the last attempt returns or raises")
 
 
-class Stories:
-    """Runs each story once, and again if one of its tests is repeated: by then nearly all other stories have ended, and the machine is less busy."""
+class ScenarioRunner:
+    """Runs each scenario once, and again if one of its tests is repeated: by then nearly all other scenarios have ended, and the machine is less busy."""
 
-    def __init__(self, begin: Callable[[Story], Future[Any]]) -> None:
-        self._begin = begin
-        self._tellings: Dict[Story, List[Future[Any]]] = {}
+    def __init__(self, submit: Callable[[Scenario], Future[Any]]) -> None:
+        self._submit = submit
+        self._runs: Dict[Scenario, List[Future[Any]]] = {}
 
-    def told(self, story: Story, telling: int = 1) -> Future[Any]:
-        runs = self._tellings.setdefault(story, [])
-        while len(runs) < telling:
-            runs.append(self._begin(story))
-        return runs[telling - 1]
+    def run_of(self, scenario: Scenario, run_number: int = 1) -> Future[Any]:
+        runs = self._runs.setdefault(scenario, [])
+        while len(runs) < run_number:
+            runs.append(self._submit(scenario))
+        return runs[run_number - 1]
 
 
 @pytest.fixture(scope="session")
-def stories(request: pytest.FixtureRequest, binaries: Binaries, store: Store, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stories]:
-    needed_stories: Dict[Story, None] = {}
+def scenario_runner(request: pytest.FixtureRequest, binaries: Binaries, store: Store, tmp_path_factory: pytest.TempPathFactory) -> Iterator[ScenarioRunner]:
+    needed_scenarios: Dict[Scenario, None] = {}
     for item in request.session.items:
-        for marker in item.iter_markers("story"):
-            needed_stories[marker.args[0]] = None
-    at_once = int(os.environ.get(STORIES, REAL_AT_ONCE if binaries.real else AT_ONCE))
-    with ThreadPoolExecutor(at_once) as pool:
+        for marker in item.iter_markers("scenario"):
+            needed_scenarios[marker.args[0]] = None
+    max_workers = int(os.environ.get(PARALLEL_VARIABLE, PARALLEL_REAL if binaries.real else PARALLEL_SIMULATED))
+    with ThreadPoolExecutor(max_workers) as pool:
 
-        def begin(story: Story) -> Future[Any]:
-            return pool.submit(tell, story, tmp_path_factory.mktemp(story.__name__), binaries, store, request.config.stash[RETOLD])
+        def submit(scenario: Scenario) -> Future[Any]:
+            return pool.submit(run_scenario, scenario, tmp_path_factory.mktemp(scenario.__name__), binaries, store, request.config.stash[RETRIES])
 
-        runner = Stories(begin)
-        for story in sorted(needed_stories, key=lambda story: -getattr(story, "seconds", 0)):
-            runner.told(story)
+        runner = ScenarioRunner(submit)
+        for scenario in sorted(needed_scenarios, key=lambda scenario: -getattr(scenario, "seconds", 0)):
+            runner.run_of(scenario)
         yield runner
-    if os.environ.get(RECORD):
-        runs = {story.__name__: runner.told(story) for story in needed_stories}
+    if os.environ.get(RECORD_VARIABLE):
+        runs = {scenario.__name__: runner.run_of(scenario) for scenario in needed_scenarios}
         successful = {name: run.result() for name, run in runs.items() if run.exception() is None}
-        for name, results in successful.items():
-            request.config.stash[RECORDS].write(name, results, versions(binaries), datetime.date.today().isoformat())
+        for name, scenario_results in successful.items():
+            request.config.stash[RECORDS].write(name, scenario_results, daemon_versions(binaries), datetime.date.today().isoformat())
 
 
 @pytest.fixture
-def told(request: pytest.FixtureRequest, stories: Stories, binaries: Binaries) -> Any:
-    """The results of the story in the test's marker. If the story failed, each of its tests fails."""
-    story = story_of(request.node)
+def results(request: pytest.FixtureRequest, scenario_runner: ScenarioRunner, binaries: Binaries) -> Any:
+    """The results of the scenario in the test's marker. If the scenario failed, each of its tests fails."""
+    scenario = scenario_of(request.node)
     # Set by pytest-rerunfailures, which may not be installed.
-    run = stories.told(story, getattr(request.node, "execution_count", 1))
+    run = scenario_runner.run_of(scenario, getattr(request.node, "execution_count", 1))
     failure = run.exception()
     if failure is not None:
         frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if "/contract/" in frame.filename]
         notes = "\n".join(getattr(failure, "__notes__", ()))
-        pytest.fail("%s broke off: %s\n%s\n%s" % (story.__name__, failure, notes, "".join(traceback.format_list(frames))), pytrace=False)
-    return Told(run.result(), binaries.real)
+        pytest.fail("scenario %s failed: %s\n%s\n%s" % (scenario.__name__, failure, notes, "".join(traceback.format_list(frames))), pytrace=False)
+    return TrackedResults(run.result(), binaries.real)
 
 
-def story_of(item: pytest.Item) -> Story:
-    marker = item.get_closest_marker("story")
-    assert marker is not None, "the test has no story"
+def scenario_of(item: pytest.Item) -> Scenario:
+    marker = item.get_closest_marker("scenario")
+    assert marker is not None, "the test has no scenario"
     return marker.args[0]  # type: ignore[no-any-return]
 
 
@@ -187,24 +187,24 @@ def story_of(item: pytest.Item) -> Story:
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> Iterator[Any]:
     """After a successful test, compare its results with the record. With real daemons, differences are only listed."""
     result = yield
-    results = pyfuncitem.funcargs.get("told")
-    if isinstance(results, Told) and not list(pyfuncitem.iter_markers("unrecorded")):
-        differences = pyfuncitem.config.stash[RECORDS].hold(pyfuncitem.name, story_of(pyfuncitem).__name__, results)
-        if differences and not results.real:
-            pytest.fail("not as recorded from the real daemons:\n" + "\n".join(differences), pytrace=False)
+    scenario_results = pyfuncitem.funcargs.get("results")
+    if isinstance(scenario_results, TrackedResults) and not list(pyfuncitem.iter_markers("unrecorded")):
+        differences = pyfuncitem.config.stash[RECORDS].compare(pyfuncitem.name, scenario_of(pyfuncitem).__name__, scenario_results)
+        if differences and not scenario_results.real:
+            pytest.fail("the results differ from the record of the real daemons:\n" + "\n".join(differences), pytrace=False)
     return result
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    for line in config.stash[RETOLD]:
-        terminalreporter.write_line("told again: " + line)
-    tally = config.stash[RECORDS].tally
-    if not tally.cases:
+    for line in config.stash[RETRIES]:
+        terminalreporter.write_line("retried: " + line)
+    summary = config.stash[RECORDS].summary
+    if not summary.cases:
         return
-    for line in tally.differing:
-        terminalreporter.write_line("not as recorded: " + line)
-    for case in tally.without:
+    for line in summary.differences:
+        terminalreporter.write_line("differs from the record: " + line)
+    for case in summary.unrecorded:
         terminalreporter.write_line("without a record: " + case)
-    if os.environ.get(RECORD):
-        terminalreporter.write_line("what was seen is written into %s" % FOLDER)
-    terminalreporter.write_line(tally.line())
+    if os.environ.get(RECORD_VARIABLE):
+        terminalreporter.write_line("the results were recorded in %s" % FOLDER)
+    terminalreporter.write_line(summary.line())

@@ -6,8 +6,8 @@ from typing import Any, List
 
 import pytest
 from harness.captures import Capture, load
+from stories.markers import uses_scenario
 from stories.replays import replay_dynamic, replay_static, replay_unopenable, split_dynamic
-from stories.telling import told_by
 
 HEALTHY, UNOPENABLE = split_dynamic()
 
@@ -16,29 +16,29 @@ def cases(captures: List[Capture]) -> pytest.MarkDecorator:
     return pytest.mark.parametrize("capture", captures, ids=lambda capture: capture.id)
 
 
-@told_by(replay_static)
+@uses_scenario(replay_static)
 @cases([*load("meta"), *load("db")])
-def test_static_cluster_replies_match_the_captures(told: Any, capture: Capture) -> None:
-    assert capture.unlike(told[capture.id]) == []
+def test_static_cluster_replies_match_the_captures(results: Any, capture: Capture) -> None:
+    assert capture.differences_from(results[capture.id]) == []
 
 
-@told_by(replay_dynamic)
+@uses_scenario(replay_dynamic)
 @cases(HEALTHY)
-def test_dynamic_cluster_replies_match_the_captures(told: Any, capture: Capture) -> None:
-    assert capture.unlike(told[capture.id]) == []
+def test_dynamic_cluster_replies_match_the_captures(results: Any, capture: Capture) -> None:
+    assert capture.differences_from(results[capture.id]) == []
 
 
-@told_by(replay_unopenable)
+@uses_scenario(replay_unopenable)
 @cases(UNOPENABLE[:2])
-def test_replies_about_unopenable_shards_match_the_captures(told: Any, capture: Capture) -> None:
-    assert capture.unlike(told[capture.id]) == []
+def test_replies_about_unopenable_shards_match_the_captures(results: Any, capture: Capture) -> None:
+    assert capture.differences_from(results[capture.id]) == []
 
 
-@pytest.mark.unrecorded("the table's own node words it otherwise than the others, and chance decides who is asked; test_contract_answers.py has both")
-@told_by(replay_unopenable)
+@pytest.mark.unrecorded("the message depends on which node is queried, which is random; test_contract_answers.py checks both messages")
+@uses_scenario(replay_unopenable)
 @cases(UNOPENABLE[2:])
-def test_a_query_on_an_unopenable_table_reports_recovering(told: Any, capture: Capture) -> None:
-    reply = told[capture.id]
+def test_a_query_on_an_unopenable_table_reports_recovering(results: Any, capture: Capture) -> None:
+    reply = results[capture.id]
     assert reply.status == capture.status and "status:Recovering" in reply.text
 
 

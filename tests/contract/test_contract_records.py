@@ -7,10 +7,10 @@ import pathlib
 from typing import Any, List
 
 import pytest
-from conftest import Stage, tell
+from conftest import ScenarioContext, run_scenario
 from harness.cluster import Binaries
-from harness.normal import merged, normal, unlike
-from harness.records import Records, Told
+from harness.normal import merge_record, normalize, record_differences
+from harness.records import Records, TrackedResults
 from harness.storage import Store
 from harness.web import Reply
 from stories.starts import Outcome
@@ -20,7 +20,7 @@ VERSIONS = {"horaemeta": "2.1.0", "horaedb": "2.1.0"}
 
 
 @pytest.mark.parametrize(
-    ("key", "seen", "written"),
+    ("key", "actual", "expected"),
     [
         ("back after", 4.2371, {"seconds": 4.2}),
         ("same map", True, True),
@@ -45,12 +45,12 @@ VERSIONS = {"horaemeta": "2.1.0", "horaedb": "2.1.0"}
         ),
     ],
 )
-def test_results_are_normalized_for_the_record(key: str, seen: Any, written: Any) -> None:
+def test_results_are_normalized_for_the_record(key: str, actual: Any, expected: Any) -> None:
     """A record must keep words and counts, and omit addresses, IDs and stack traces."""
-    assert normal(seen, key) == written == json.loads(json.dumps(written))
+    assert normalize(actual, key) == expected == json.loads(json.dumps(expected))
 
 
-ALIKE = [
+MATCHING = [
     ("back after", 4.0, 11.9),
     ("back after", 24.5, 17.0),
     ("restarts", 3, 1),
@@ -58,7 +58,7 @@ ALIKE = [
     ("select", Reply(200, "json", '{"rows":[{"t":5,"tsid":11}]}'), Reply(200, "json", '{"rows":[{"t":5,"tsid":12}]}')),
     ("view", {}, {}),
 ]
-UNLIKE = [
+DIFFERING = [
     ("back after", 24.5, 9.0),
     ("back after", 4.0, 14.0),
     ("same map", True, False),
@@ -74,35 +74,35 @@ UNLIKE = [
 ]
 
 
-@pytest.mark.parametrize(("key", "recorded", "seen"), ALIKE)
-def test_differences_caused_by_timing_or_chance_are_ignored(key: str, recorded: Any, seen: Any) -> None:
-    assert unlike(normal(recorded, key), normal(seen, key), key) == []
+@pytest.mark.parametrize(("key", "recorded", "actual"), MATCHING)
+def test_differences_caused_by_timing_or_chance_are_ignored(key: str, recorded: Any, actual: Any) -> None:
+    assert record_differences(normalize(recorded, key), normalize(actual, key), key) == []
 
 
-@pytest.mark.parametrize(("key", "recorded", "seen"), UNLIKE)
-def test_significant_differences_from_a_record_are_reported(key: str, recorded: Any, seen: Any) -> None:
+@pytest.mark.parametrize(("key", "recorded", "actual"), DIFFERING)
+def test_significant_differences_from_a_record_are_reported(key: str, recorded: Any, actual: Any) -> None:
     """These comparisons detect differences between the simulators and the real daemons."""
-    assert unlike(normal(recorded, key), normal(seen, key), key)
+    assert record_differences(normalize(recorded, key), normalize(actual, key), key)
 
 
 def test_recording_again_replaces_only_values_that_differ_significantly() -> None:
-    assert merged({"seconds": 4.1}, {"seconds": 5.0}) == {"seconds": 4.1}
-    assert merged({"seconds": 4.1}, {"seconds": 25.0}) == {"seconds": 25.0}
+    assert merge_record({"seconds": 4.1}, {"seconds": 5.0}) == {"seconds": 4.1}
+    assert merge_record({"seconds": 4.1}, {"seconds": 25.0}) == {"seconds": 25.0}
 
 
 def test_a_case_is_compared_with_its_record(tmp_path: pathlib.Path) -> None:
     """Only the results that a test reads are compared."""
-    results = {"rows": 5, "map": True, "unasked": "x"}
+    results = {"rows": 5, "map": True, "unread": "x"}
     records = Records(tmp_path)
-    assert records.hold("first", "restarts", _asked(results, "rows", "map")) == []
-    assert records.tally.line() == "contract: 1 cases, 0 held against records, 1 without a record"
+    assert records.compare("first", "restarts", _with_keys_read(results, "rows", "map")) == []
+    assert records.summary.line() == "contract: 1 cases, 0 compared with records, 1 without a record"
     records.write("restarts", results, VERSIONS, "2026-11-27")
     reloaded = Records(tmp_path)
-    assert reloaded.hold("same", "restarts", _asked(results, "rows")) == []
-    assert reloaded.hold("other", "restarts", _asked(dict(results, rows=4), "rows")) == ["rows: recorded 5, seen 4"]
-    assert reloaded.hold("new", "restarts", _asked(results, "unasked")) == []
-    assert reloaded.tally.line() == "contract: 3 cases, 2 held against records of 2.1.0 of 2026-11-27, 1 without a record"
-    assert reloaded.tally.without == ["new"] and reloaded.tally.differing == ["other: rows: recorded 5, seen 4"]
+    assert reloaded.compare("same", "restarts", _with_keys_read(results, "rows")) == []
+    assert reloaded.compare("other", "restarts", _with_keys_read(dict(results, rows=4), "rows")) == ["rows: recorded 5, got 4"]
+    assert reloaded.compare("new", "restarts", _with_keys_read(results, "unread")) == []
+    assert reloaded.summary.line() == "contract: 3 cases, 2 compared with records of 2.1.0 (2026-11-27), 1 without a record"
+    assert reloaded.summary.unrecorded == ["new"] and reloaded.summary.differences == ["other: rows: recorded 5, got 4"]
 
 
 def test_recording_part_of_a_story_keeps_its_other_results(tmp_path: pathlib.Path) -> None:
@@ -110,21 +110,21 @@ def test_recording_part_of_a_story_keeps_its_other_results(tmp_path: pathlib.Pat
     for rows, key, date in ((5, "rows", "2026-11-26"), (6, "map", "2026-11-27")):
         records = Records(tmp_path)
         results = {"rows": rows, "map": True}
-        records.hold("case", "restarts", _asked(results, key))
+        records.compare("case", "restarts", _with_keys_read(results, key))
         records.write("restarts", results, VERSIONS, date)
     record = json.loads((tmp_path / "restarts.json").read_text())
     assert record == {"date": "2026-11-27", **VERSIONS, "seen": {"rows": 6, "map": True}}
 
 
-def _asked(seen: Any, *keys: str) -> Told:
-    results = Told(seen)
+def _with_keys_read(actual: Any, *keys: str) -> TrackedResults:
+    results = TrackedResults(actual)
     for key in keys:
         results[key]
     return results
 
 
 @pytest.mark.parametrize(
-    ("real", "hung", "tellings"),
+    ("real", "hung", "attempts"),
     [
         (True, [["m2"], []], 2),  # the second run had no hung leader
         (True, [["m2"], ["m1"], ["m2"]], 3),
@@ -133,16 +133,16 @@ def _asked(seen: Any, *keys: str) -> Told:
     ],
 )
 def test_a_failed_story_is_repeated_only_if_a_real_leader_hung(
-    real: bool, hung: List[List[str]], tellings: int, store: Store, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
+    real: bool, hung: List[List[str]], attempts: int, store: Store, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    hung_per_attempt, stages = iter(hung), []
-    repeats: List[str] = []
-    monkeypatch.setattr(Stage, "hung", lambda _: next(hung_per_attempt))
+    hung_per_attempt, contexts = iter(hung), []
+    retries: List[str] = []
+    monkeypatch.setattr(ScenarioContext, "hung_members", lambda _: next(hung_per_attempt))
 
-    def story(stage: Stage) -> None:
-        stages.append(stage)
+    def scenario(context: ScenarioContext) -> None:
+        contexts.append(context)
         raise AssertionError("no leader")
 
     with pytest.raises(AssertionError, match="no leader"):
-        tell(story, tmp_path, Binaries("meta", "db", real=real), store, repeats)
-    assert (len(stages), len(repeats)) == (tellings, tellings - 1)
+        run_scenario(scenario, tmp_path, Binaries("meta", "db", real=real), store, retries)
+    assert (len(contexts), len(retries)) == (attempts, attempts - 1)

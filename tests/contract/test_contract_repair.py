@@ -5,45 +5,45 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from stories.markers import uses_scenario
 from stories.repair import eight_of_eight, two_of_eight
-from stories.telling import told_by
 
-BOTH = [pytest.param(id=story.__name__, marks=told_by(story)) for story in (two_of_eight, eight_of_eight)]
-
-
-@pytest.mark.parametrize((), BOTH)
-def test_every_shard_returns_to_its_node_with_its_rows(told: Any) -> None:
-    assert told["same map"] and told["read"] == told["written"]
-    assert told["seconds"] < 60
+REPAIR_SCENARIOS = [pytest.param(id=scenario.__name__, marks=uses_scenario(scenario)) for scenario in (two_of_eight, eight_of_eight)]
 
 
-@pytest.mark.parametrize((), BOTH)
-def test_the_topology_type_and_the_scheduler_are_static_after_a_repair(told: Any) -> None:
-    assert told["topology type"] == "static"
-    assert "invalid topology type" in told["scheduler"].text
-    assert told["again"] == {}
+@pytest.mark.parametrize((), REPAIR_SCENARIOS)
+def test_every_shard_returns_to_its_node_with_its_rows(results: Any) -> None:
+    assert results["same map"] and results["read"] == results["written"]
+    assert results["seconds"] < 60
 
 
-@told_by(two_of_eight)
-def test_an_interrupted_repair_is_completed_and_the_leader_is_moved(told: Any) -> None:
+@pytest.mark.parametrize((), REPAIR_SCENARIOS)
+def test_the_topology_type_and_the_scheduler_are_static_after_a_repair(results: Any) -> None:
+    assert results["topology type"] == "static"
+    assert "invalid topology type" in results["scheduler"].text
+    assert results["again"] == {}
+
+
+@uses_scenario(two_of_eight)
+def test_an_interrupted_repair_is_completed_and_the_leader_is_moved(results: Any) -> None:
     """The repair must detect that the topology type is still dynamic."""
-    assert told["cut off"] and told["lost"] and told["restored"]
-    assert told["leader moved"]
+    assert results["cut off"] and results["lost"] and results["restored"]
+    assert results["leader moved"]
 
 
-@told_by(eight_of_eight)
-def test_nodes_that_still_serve_forgotten_shards_must_be_restarted_first(told: Any) -> None:
+@uses_scenario(eight_of_eight)
+def test_nodes_that_still_serve_forgotten_shards_must_be_restarted_first(results: Any) -> None:
     """The shard map only follows changes in a node's reports, and the reports of these nodes haven't changed."""
-    assert (told["lost"], told["restart"], told["restart afterwards"]) == (8, ("db1", "db2", "db3"), ())
+    assert (results["lost"], results["restart"], results["restart afterwards"]) == (8, ("db1", "db2", "db3"), ())
 
 
-@told_by(eight_of_eight)
-def test_no_node_panics_on_an_old_lock_during_a_repair(told: Any) -> None:
+@uses_scenario(eight_of_eight)
+def test_no_node_panics_on_an_old_lock_during_a_repair(results: Any) -> None:
     """A node panics if it opens a shard shortly before the shard's old lock expires."""
-    assert told["panics"] == 0
+    assert results["panics"] == 0
 
 
-@told_by(eight_of_eight)
-def test_node_reports_and_shard_directories_match_the_original_assignment(told: Any) -> None:
+@uses_scenario(eight_of_eight)
+def test_node_reports_and_shard_directories_match_the_original_assignment(results: Any) -> None:
     """The proposal relies on the nodes' reports and on directories that are named after the shards."""
-    assert told["proposal"] and told["disks"]
+    assert results["proposal"] and results["disks"]

@@ -16,7 +16,7 @@ from typing import Any, Dict, List, Optional, Set, Tuple
 from harness.network import MEMBERS, NODES, Host
 from harness.process import Daemon, wait_for
 from harness.proxy import MetaProxy
-from harness.web import Reply, ask, status_of
+from harness.web import Reply, send_request, status_of
 
 SIMULATOR = pathlib.Path(__file__).resolve().parents[2] / "simulator"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
@@ -25,9 +25,9 @@ JSON = {"content-type": "application/json"}
 CLIENT, PEER, META_HTTP = 2379, 2380, 8080
 HTTP, GRPC, MYSQL, POSTGRESQL = 5440, 8831, 3307, 5433
 # An unused address in the tests' network.
-NOBODY = NODES + ".0.99:1"
+UNUSED_ADDRESS = NODES + ".0.99:1"
 # Seconds for which a member may be unavailable after its start: it sometimes crashes and is started again.
-PATIENCE = 10.0
+RETRY_SECONDS = 10.0
 
 
 def find_etcd() -> str:
@@ -188,7 +188,7 @@ class Cluster:
         for name, values in changes.items():
             tables.setdefault(name.replace("__", "."), {}).update(values)
         config = home / "horaedb.toml"
-        config.write_text(toml(tables))
+        config.write_text(to_toml(tables))
         return Daemon("db%d" % (index + 1), [self._binaries.db, "--config", str(config)], home / "log", {}, supervised)
 
     def start(self) -> Cluster:
@@ -201,7 +201,7 @@ class Cluster:
     def start_members(self) -> None:
         for member in self.members:
             member.start()
-        wait_for("members healthy", lambda: all(self.healthy(i) for i in range(self.settings.members)), 30)
+        wait_for("members healthy", lambda: all(self.is_healthy(i) for i in range(self.settings.members)), 30)
         if self.settings.proxy and self.proxy is None:
             self.proxy = MetaProxy({self.backend(i): self.health(i) for i in range(self.settings.members)})
             wait_for("proxy", lambda: self.proxy and self.proxy.backend, 10)
@@ -214,11 +214,11 @@ class Cluster:
             self.nodes[index].start()
 
     def wait_leader(self, timeout: float = 30) -> str:
-        """Return the leader's name as soon as it knows its clusters."""
-        return wait_for("a leader that knows its cluster", lambda: self.leader() if self.clusters() else None, timeout)
+        """Return the leader's name as soon as it lists its clusters."""
+        return wait_for("a leader that lists its cluster", lambda: self.leader() if self.clusters() else None, timeout)
 
     def wait_ready(self, timeout: float = 40) -> None:
-        wait_for("every shard Ready where the view says", self.ready, timeout, 0.2)
+        wait_for("every shard Ready on its mapped node", self.is_ready, timeout, 0.2)
 
     def stop(self) -> None:
         if self.proxy:
@@ -238,64 +238,64 @@ class Cluster:
         """
         return [self.etcd(index) + "/health", self.api(index) + "/api/v1/health"]
 
-    def healthy(self, index: int) -> bool:
+    def is_healthy(self, index: int) -> bool:
         return all(status_of(url) == 200 for url in self.health(index))
 
     def leader(self) -> Optional[str]:
         """Return the leader's name if all running members agree."""
         endpoints = set()
         for index, member in enumerate(self.members):
-            if member.running():
-                endpoints.add(self.named_by(index))
+            if member.is_running():
+                endpoints.add(self.reported_leader(index))
         if len(endpoints) != 1:
             return None
         endpoint = endpoints.pop()
-        return next((m.name for i, m in enumerate(self.members) if self.etcd(i) == endpoint and m.running()), None)
+        return next((m.name for i, m in enumerate(self.members) if self.etcd(i) == endpoint and m.is_running()), None)
 
-    def named_by(self, index: int) -> Optional[str]:
+    def reported_leader(self, index: int) -> Optional[str]:
         """Return the URL of the leader that a member reports, or None if the member doesn't answer."""
         try:
-            reply = ask("GET", self.api(index) + "/debug/leader", timeout=2)
+            reply = send_request("GET", self.api(index) + "/debug/leader", timeout=2)
         except OSError:
             return None
         return str(reply.body["data"]) if reply.status == 200 else None
 
-    def hung(self) -> List[str]:
+    def hung_members(self) -> List[str]:
         """Return members that an election has deadlocked: they report themselves as leader, but two cluster list requests time out."""
-        running = [(index, member.name) for index, member in enumerate(self.members) if member.running()]
+        running_members = [(index, member.name) for index, member in enumerate(self.members) if member.is_running()]
         return [
             name
-            for index, name in running
-            if self.named_by(index) == self.etcd(index) and not any(self._answers(index) for _ in "12")
+            for index, name in running_members
+            if self.reported_leader(index) == self.etcd(index) and not any(self._responds(index) for _ in "12")
         ]
 
-    def _answers(self, index: int) -> bool:
+    def _responds(self, index: int) -> bool:
         """Return True if the member answers, even with an error."""
         try:
-            ask("GET", self.api(index) + "/api/v1/clusters", timeout=2)
+            send_request("GET", self.api(index) + "/api/v1/clusters", timeout=2)
         except TimeoutError:
             return False
         except OSError:
             pass
         return True
 
-    def said(self) -> str:
-        """Describe the state of the cluster, for finding out why a story failed: running processes, reported leaders, and shards."""
-        members = ["%s calls %s" % (m.name, self.named_by(i)) if m.running() else m.last_words() for i, m in enumerate(self.members)]
-        nodes = ["%s has %s" % (n.name, self.shards(i)) if n.running() else n.last_words() for i, n in enumerate(self.nodes)]
-        return "; ".join([*members, *nodes, "the view is %s" % self.view()])
+    def describe(self) -> str:
+        """Describe the state of the cluster, for finding out why a scenario failed: running processes, reported leaders, and shards."""
+        members = ["%s reports the leader %s" % (m.name, self.reported_leader(i)) if m.is_running() else m.describe_exit() for i, m in enumerate(self.members)]
+        nodes = ["%s has %s" % (n.name, self.shards(i)) if n.is_running() else n.describe_exit() for i, n in enumerate(self.nodes)]
+        return "; ".join([*members, *nodes, "the shard map is %s" % self.shard_map()])
 
     def leader_index(self) -> int:
         name = wait_for("one leader", self.leader, 30)
         return [member.name for member in self.members].index(name)
 
-    def meta(self, method: str, path: str, body: Any = None, patience: float = PATIENCE, **options: Any) -> Reply:
+    def meta(self, method: str, path: str, body: Any = None, retry_seconds: float = RETRY_SECONDS, **options: Any) -> Reply:
         """Send a request to a running member, which forwards it. Try the other members, repeatedly, if it can't be reached."""
-        deadline = time.monotonic() + patience
+        deadline = time.monotonic() + retry_seconds
         for attempt in itertools.count():
-            running = [i for i, member in enumerate(self.members) if member.running()] or [0]
+            running_indexes = [i for i, member in enumerate(self.members) if member.is_running()] or [0]
             try:
-                return ask(method, self.api(running[attempt % len(running)]) + path, body, **options)
+                return send_request(method, self.api(running_indexes[attempt % len(running_indexes)]) + path, body, **options)
             except OSError:
                 if time.monotonic() > deadline:
                     raise
@@ -304,15 +304,15 @@ class Cluster:
 
     def clusters(self) -> List[Dict[str, Any]]:
         try:
-            reply = self.meta("GET", "/api/v1/clusters", patience=0, timeout=3)
+            reply = self.meta("GET", "/api/v1/clusters", retry_seconds=0, timeout=3)
         except OSError:
             return []
         return list(reply.body["data"]) if reply.status == 200 else []
 
-    def view(self) -> Dict[int, str]:
+    def shard_map(self) -> Dict[int, str]:
         """Return the data node's name for each mapped shard; empty if there is no answer."""
         try:
-            reply = self.meta("POST", "/api/v1/getNodeShards", {"ClusterName": NAME}, patience=0, timeout=3)
+            reply = self.meta("POST", "/api/v1/getNodeShards", {"ClusterName": NAME}, retry_seconds=0, timeout=3)
         except OSError:
             return {}
         if reply.status != 200:
@@ -322,29 +322,29 @@ class Cluster:
     def shards(self, index: int) -> Dict[int, str]:
         """Return the status of each shard as reported by the data node."""
         try:
-            reply = ask("GET", self.db(index) + "/debug/shards", timeout=2)
+            reply = send_request("GET", self.db(index) + "/debug/shards", timeout=2)
         except OSError:
             return {}
         return {entry["id"]: entry["status"] for entry in reply.body} if reply.status == 200 else {}
 
-    def ready(self) -> bool:
-        view = self.view()
-        if set(view) != set(range(self.settings.shard_total)):
+    def is_ready(self) -> bool:
+        shard_map = self.shard_map()
+        if set(shard_map) != set(range(self.settings.shard_total)):
             return False
-        held = {shard: (self.node_name(i), status) for i in range(len(self.nodes)) for shard, status in self.shards(i).items()}
-        return all(held.get(shard) == (node, "Ready") for shard, node in view.items())
+        reported_shards = {shard: (self.node_name(i), status) for i in range(len(self.nodes)) for shard, status in self.shards(i).items()}
+        return all(reported_shards.get(shard) == (node, "Ready") for shard, node in shard_map.items())
 
-    def mapped_to(self, index: int) -> Set[int]:
-        return {shard for shard, node in self.view().items() if node == self.node_name(index)}
+    def shards_mapped_to(self, index: int) -> Set[int]:
+        return {shard for shard, node in self.shard_map().items() if node == self.node_name(index)}
 
     def sql(self, index: int, query: str, timeout: float = 10) -> Reply:
-        return ask("POST", self.db(index) + "/sql", {"query": query}, headers=JSON, timeout=timeout)
+        return send_request("POST", self.db(index) + "/sql", {"query": query}, headers=JSON, timeout=timeout)
 
     def move_leader(self) -> str:
         """Move the leadership to another member. Return when all members report it."""
         old = self.leader_index()
-        target = next(m.name for i, m in enumerate(self.members) if i != old and m.running())
-        reply = ask("POST", self.api(old) + "/api/v1/etcd/moveLeader", {"memberName": target})
+        target = next(m.name for i, m in enumerate(self.members) if i != old and m.is_running())
+        reply = send_request("POST", self.api(old) + "/api/v1/etcd/moveLeader", {"memberName": target})
         assert reply.body == {"status": "success", "data": "ok"}, reply
         wait_for("leader moved to " + target, lambda: self.leader() == target, 15)
         return target
@@ -353,15 +353,15 @@ class Cluster:
         return [row["Tables"] for row in self.sql(index, "SHOW TABLES").body["rows"]]
 
 
-def toml(tables: Dict[str, Dict[str, Any]]) -> str:
+def to_toml(tables: Dict[str, Dict[str, Any]]) -> str:
     return "\n".join(
-        "[%s]\n%s" % (name, "".join("%s = %s\n" % (k, literal(v)) for k, v in values.items())) for name, values in tables.items()
+        "[%s]\n%s" % (name, "".join("%s = %s\n" % (k, toml_value(v)) for k, v in values.items())) for name, values in tables.items()
     )
 
 
-def literal(value: Any) -> str:
+def toml_value(value: Any) -> str:
     if isinstance(value, dict):
-        return "{ %s }" % ", ".join("%s = %s" % (key, literal(item)) for key, item in value.items())
+        return "{ %s }" % ", ".join("%s = %s" % (key, toml_value(item)) for key, item in value.items())
     return json.dumps(value)
 
 

@@ -23,7 +23,7 @@ MAPS = {"unreadyShards"}
 FREE_TEXT_LISTS = {"success", "failed"}
 
 
-def normal(text: str) -> str:
+def strip_variable_parts(text: str) -> str:
     """Return the first line without addresses. In HoraeMeta's errors, a stack trace follows it."""
     return ADDRESS.sub("ADDRESS", text.split("\n")[0])
 
@@ -32,33 +32,33 @@ def differences(expected: Any, actual: Any, path: str = "") -> List[str]:
     """Return the differences between `actual` and `expected`."""
     key = path.rsplit(".", 1)[-1].split("[")[0]
     if isinstance(expected, dict) and isinstance(actual, dict):
-        return _objects(expected, actual, path, key)
+        return _object_differences(expected, actual, path, key)
     if isinstance(expected, list) and isinstance(actual, list):
-        return _lists(expected, actual, path)
-    if _kind(expected) != _kind(actual):
-        return ["%s: expected %s %r, got %s %r" % (path, _kind(expected), expected, _kind(actual), actual)]
+        return _list_differences(expected, actual, path)
+    if _json_type(expected) != _json_type(actual):
+        return ["%s: expected %s %r, got %s %r" % (path, _json_type(expected), expected, _json_type(actual), actual)]
     if isinstance(expected, str):
-        free = key in VARIABLE_TEXT or path.endswith(TABLE_NAME) or (expected.isdigit() and actual.isdigit())
-        alike = free or normal(expected) == normal(actual)
-    elif _kind(expected) == "number":
-        alike = expected == actual or key not in EXACT_NUMBERS
+        is_variable = key in VARIABLE_TEXT or path.endswith(TABLE_NAME) or (expected.isdigit() and actual.isdigit())
+        matches = is_variable or strip_variable_parts(expected) == strip_variable_parts(actual)
+    elif _json_type(expected) == "number":
+        matches = expected == actual or key not in EXACT_NUMBERS
     else:
-        alike = expected == actual
-    return [] if alike else ["%s: expected %r, got %r" % (path, expected, actual)]
+        matches = expected == actual
+    return [] if matches else ["%s: expected %r, got %r" % (path, expected, actual)]
 
 
-def _kind(value: Any) -> str:
+def _json_type(value: Any) -> str:
     if isinstance(value, bool):
         return "bool"
     return "number" if isinstance(value, (int, float)) else type(value).__name__
 
 
-def _objects(expected: Any, actual: Any, path: str, key: str) -> List[str]:
+def _object_differences(expected: Any, actual: Any, path: str, key: str) -> List[str]:
     if key in MAPS:
         if bool(expected) != bool(actual):
             return ["%s: expected %r, got %r" % (path, expected, actual)]
         sample = next(iter(expected.values()), None)
-        return [d for name, value in actual.items() for d in differences(sample, value, "%s.%s" % (path, name))]
+        return [difference for name, value in actual.items() for difference in differences(sample, value, "%s.%s" % (path, name))]
     problems = ["%s: %s is missing" % (path, name) for name in expected if name not in actual]
     problems += ["%s: %s is not in the capture" % (path, name) for name in actual if name not in expected]
     for name in expected:
@@ -67,7 +67,7 @@ def _objects(expected: Any, actual: Any, path: str, key: str) -> List[str]:
     return problems
 
 
-def _lists(expected: List[Any], actual: List[Any], path: str) -> List[str]:
+def _list_differences(expected: List[Any], actual: List[Any], path: str) -> List[str]:
     """Compare lists: an empty list must be empty, and in others every element must match one of the captured elements."""
     if not expected or not actual:
         return [] if not expected and not actual else ["%s: expected %d elements, got %d" % (path, len(expected), len(actual))]
@@ -75,6 +75,6 @@ def _lists(expected: List[Any], actual: List[Any], path: str) -> List[str]:
         return [] if all(isinstance(item, str) for item in actual) else ["%s: expected names, got %r" % (path, actual)]
     problems: List[str] = []
     for index, item in enumerate(actual):
-        tries = [differences(sample, item, "%s[%d]" % (path, index)) for sample in expected]
-        problems += min(tries, key=len)
+        candidates = [differences(sample, item, "%s[%d]" % (path, index)) for sample in expected]
+        problems += min(candidates, key=len)
     return problems

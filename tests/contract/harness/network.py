@@ -20,25 +20,25 @@ CLONE_NEWNET = 0x40000000
 ROOTLESS = "unshare --user --map-root-user python3 -m lab test contract"
 
 
-class NoNetwork(Exception):
+class NetworkUnavailable(Exception):
     """The machine lacks something. The message contains the command to run."""
 
 
-def _system(name: str, *arguments: int) -> None:
+def _call_libc(name: str, *arguments: int) -> None:
     """Call a libc function that Python only provides from 3.12 on."""
     libc = ctypes.CDLL(None, use_errno=True)
     if getattr(libc, name)(*arguments) != 0:
-        number = ctypes.get_errno()
-        raise OSError(number, "%s: %s" % (name, os.strerror(number)))
+        error_number = ctypes.get_errno()
+        raise OSError(error_number, "%s: %s" % (name, os.strerror(error_number)))
 
 
 def _run(*command: str) -> None:
     result = subprocess.run(command, capture_output=True, text=True, timeout=20, check=False)
     if result.returncode != 0:
-        raise NoNetwork("the contract tests make a network of their own, and `%s` failed: %s" % (" ".join(command), result.stderr.strip()))
+        raise NetworkUnavailable("the contract tests create their own network, and `%s` failed: %s" % (" ".join(command), result.stderr.strip()))
 
 
-def _here() -> int:
+def _open_current_namespace() -> int:
     return os.open("/proc/thread-self/ns/net", os.O_RDONLY)
 
 
@@ -46,14 +46,14 @@ def enter() -> None:
     """Move the calling thread, and all threads and processes that it starts later, into the network. Only root could return."""
     missing = [tool for tool in ("ip", "nsenter") if shutil.which(tool) is None]
     if missing:
-        raise NoNetwork(
-            "the contract tests make a network of their own and need %s: install iproute2 and util-linux" % " and ".join(missing)
+        raise NetworkUnavailable(
+            "the contract tests create their own network and need %s: install iproute2 and util-linux" % " and ".join(missing)
         )
     try:
-        _system("unshare", CLONE_NEWNET)
+        _call_libc("unshare", CLONE_NEWNET)
     except PermissionError as error:
-        raise NoNetwork(
-            "the contract tests make a network of their own, which root may (%s). Without root, type: %s" % (error, ROOTLESS)
+        raise NetworkUnavailable(
+            "the contract tests create their own network, which requires root (%s). Without root, run: %s" % (error, ROOTLESS)
         ) from error
     _run("ip", "link", "set", "lo", "up")
     _run("ip", "route", "add", "local", NODES + ".0.0/16", "dev", "lo")
@@ -70,9 +70,9 @@ class Host:
     _numbers = itertools.count(1)
 
     def __init__(self, address: str) -> None:
-        maker = threading.Thread(target=self._make)
-        maker.start()
-        maker.join()
+        creator = threading.Thread(target=self._create_namespace)
+        creator.start()
+        creator.join()
         self._path = "/proc/%d/fd/%d" % (os.getpid(), self._namespace)
         link = "member%d" % next(self._numbers)
         _run("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", self._path)
@@ -82,10 +82,10 @@ class Host:
         _run(*self.command("ip", "link", "set", "eth0", "up"))
         _run(*self.command("ip", "route", "add", NODES + ".0.0/16", "dev", "eth0"))
 
-    def _make(self) -> None:
+    def _create_namespace(self) -> None:
         """Create the namespace. Only the current thread moves into it."""
-        _system("unshare", CLONE_NEWNET)
-        self._namespace = _here()
+        _call_libc("unshare", CLONE_NEWNET)
+        self._namespace = _open_current_namespace()
 
     def command(self, *argv: str) -> List[str]:
         """Return the command that runs `argv` on this host, without an additional process."""

@@ -9,7 +9,7 @@ from typing import Any, Dict, List, Optional, Tuple
 
 from harness.web import status_of
 
-CHECK = 0.5
+CHECK_INTERVAL = 0.5
 Address = Tuple[str, int]
 
 
@@ -25,11 +25,11 @@ class _Tunnel(socketserver.BaseRequestHandler):
         except OSError:
             return
         upstream.settimeout(60)
-        with self.server.living(target, upstream, self.request):
-            other = threading.Thread(target=_pump, args=(upstream, self.request), daemon=True)
-            other.start()
+        with self.server.track(target, upstream, self.request):
+            downstream = threading.Thread(target=_pump, args=(upstream, self.request), daemon=True)
+            downstream.start()
             _pump(self.request, upstream)
-            other.join()
+            downstream.join()
 
 
 def _pump(source: socket.socket, target: socket.socket) -> None:
@@ -44,25 +44,25 @@ def _pump(source: socket.socket, target: socket.socket) -> None:
         return
 
 
-class _Living:
+class _Connection:
     """An open connection, registered with the proxy."""
 
-    def __init__(self, living: Dict[_Living, Address], target: Address, upstream: socket.socket, client: socket.socket) -> None:
-        self._living = living
+    def __init__(self, connections: Dict[_Connection, Address], target: Address, upstream: socket.socket, client: socket.socket) -> None:
+        self._connections = connections
         self._target = target
         self._upstream, self._client = upstream, client
 
     def __enter__(self) -> None:
-        self._living[self] = self._target
+        self._connections[self] = self._target
 
     def __exit__(self, *_: object) -> None:
-        del self._living[self]
+        del self._connections[self]
         self._upstream.close()
 
-    def cut(self) -> None:
-        for end in (self._upstream, self._client):
+    def disconnect(self) -> None:
+        for endpoint in (self._upstream, self._client):
             try:
-                end.shutdown(socket.SHUT_RDWR)
+                endpoint.shutdown(socket.SHUT_RDWR)
             except OSError:
                 # The other side has already closed it.
                 continue
@@ -78,10 +78,10 @@ class MetaProxy(socketserver.ThreadingTCPServer):
     def __init__(self, checks: Dict[Address, List[str]]) -> None:
         super().__init__(("127.0.0.1", 0), _Tunnel)
         self._checks = checks
-        self._living: Dict[_Living, Address] = {}
+        self._connections: Dict[_Connection, Address] = {}
         self._done = threading.Event()
         # If True, no member can be reached through the proxy.
-        self.away = False
+        self.unreachable = False
         self.backend: Optional[Address] = None
         threading.Thread(target=self.serve_forever, daemon=True).start()
         threading.Thread(target=self._check, daemon=True).start()
@@ -90,18 +90,18 @@ class MetaProxy(socketserver.ThreadingTCPServer):
     def url(self) -> str:
         return "http://127.0.0.1:%d" % self.server_address[1]
 
-    def living(self, target: Address, upstream: socket.socket, client: socket.socket) -> _Living:
-        return _Living(self._living, target, upstream, client)
+    def track(self, target: Address, upstream: socket.socket, client: socket.socket) -> _Connection:
+        return _Connection(self._connections, target, upstream, client)
 
     def _check(self) -> None:
-        while not self._done.wait(CHECK):
-            healthy = (
-                [] if self.away else [member for member, urls in self._checks.items() if all(status_of(u, timeout=1) == 200 for u in urls)]
+        while not self._done.wait(CHECK_INTERVAL):
+            healthy_members = (
+                [] if self.unreachable else [member for member, urls in self._checks.items() if all(status_of(url, timeout=1) == 200 for url in urls)]
             )
-            self.backend = next(iter(healthy), None)
-            for connection, target in list(self._living.items()):
-                if target not in healthy:
-                    connection.cut()
+            self.backend = next(iter(healthy_members), None)
+            for connection, target in list(self._connections.items()):
+                if target not in healthy_members:
+                    connection.disconnect()
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         """Ignore errors: a stopped daemon closes its connections."""

@@ -18,7 +18,7 @@ from tests.support import brokers, objects
 logging.getLogger("werkzeug").setLevel(logging.WARNING)
 
 
-class NoKafka(Exception):
+class KafkaUnavailable(Exception):
     """Real data nodes need a real Kafka, but there is none."""
 
 
@@ -38,19 +38,19 @@ class Bucket:
     def missing(self) -> Iterator[None]:
         """Remove the bucket with its contents for all clients, for the duration of the block."""
         buckets = s3_backends[DEFAULT_ACCOUNT_ID]["aws"].buckets
-        kept = buckets.pop(self.name)
+        removed_bucket = buckets.pop(self.name)
         try:
             yield
         finally:
-            buckets[self.name] = kept
+            buckets[self.name] = removed_bucket
 
 
 class Store:
-    """One server for all stories, because moto's state belongs to the process, and one bucket per cluster."""
+    """One server for all scenarios, because moto's state belongs to the process, and one bucket per cluster."""
 
     def __init__(self) -> None:
-        self._open = contextlib.ExitStack()
-        self._store = self._open.enter_context(objects.objects())
+        self._cleanup = contextlib.ExitStack()
+        self._store = self._cleanup.enter_context(objects.objects())
         self._keys = self._store.user("horaedb", *objects.EVERYTHING)
         self._lock = threading.Lock()
 
@@ -59,7 +59,7 @@ class Store:
             return Bucket(self._store, self._keys, name)
 
     def close(self) -> None:
-        self._open.close()
+        self._cleanup.close()
 
 
 @contextlib.contextmanager
@@ -68,13 +68,13 @@ def kafka(folder: pathlib.Path, real: bool) -> Iterator[str]:
     Each cluster has its own broker, because topic names don't contain the cluster.
     """
     if not real:
-        with brokers.Broker() as double:
-            yield double.name
+        with brokers.Broker() as fake_broker:
+            yield fake_broker.name
     elif can_run():
         folder.mkdir()
         with brokers.kafka(folder) as name:
             yield name
     else:
-        raise NoKafka(
+        raise KafkaUnavailable(
             "real data nodes on Kafka need a real broker: install java (%d or newer) and mvn, then run `make contract`" % OLDEST_JAVA
         )

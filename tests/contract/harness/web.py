@@ -27,31 +27,31 @@ class Reply:
             return self.text
 
 
-def ask(
+def send_request(
     method: str, url: str, body: Any = None, raw: Optional[str] = None, headers: Optional[Mapping[str, str]] = None, timeout: float = 10
 ) -> Reply:
     """Send a request. Raises OSError if there is no answer."""
     data = raw.encode() if raw is not None else None if body is None else json.dumps(body).encode()
     request = urllib.request.Request(url, data, dict(headers or {}), method=method)
     try:
-        with OPENER.open(request, timeout=timeout) as answer:
-            return Reply(answer.status, answer.headers.get("Content-Type", ""), answer.read().decode())
+        with OPENER.open(request, timeout=timeout) as response:
+            return Reply(response.status, response.headers.get("Content-Type", ""), response.read().decode())
     except urllib.error.HTTPError as error:
-        return Reply(error.code, error.headers.get("Content-Type", ""), _rest(error))
+        return Reply(error.code, error.headers.get("Content-Type", ""), _read_error_body(error))
     except http.client.HTTPException as error:
         raise ConnectionError("%s: %r" % (url, error)) from error
 
 
-def _rest(error: urllib.error.HTTPError) -> str:
+def _read_error_body(error: urllib.error.HTTPError) -> str:
     try:
         return error.read().decode()
-    except http.client.HTTPException as cut:
-        raise ConnectionError("%s: %r" % (error.url, cut)) from cut
+    except http.client.HTTPException as read_error:
+        raise ConnectionError("%s: %r" % (error.url, read_error)) from read_error
 
 
 def status_of(url: str, timeout: float = 2) -> int:
     """Return the status of an answer, or 0 if there is none."""
     try:
-        return ask("GET", url, timeout=timeout).status
+        return send_request("GET", url, timeout=timeout).status
     except OSError:
         return 0

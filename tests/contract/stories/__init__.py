@@ -1,1 +1,1 @@
-"""Events in the life of clusters. Each story returns its results."""
+"""Events in the life of clusters. Each scenario returns its results."""

@@ -13,14 +13,25 @@ import grpc
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import program_files
 from harness.cluster import NAME, Cluster
 from harness.process import Daemon, wait_for
-from harness.web import ask
+from harness.web import send_request
 
-from stories.acts import HEARTBEATS, Seen, count, forgotten, seconds_until, settle, stored, table_per_shard, wait_whole, write
-from stories.telling import takes
+from stories.helpers import (
+    HEARTBEAT_WAIT,
+    Results,
+    count,
+    create_table_per_shard,
+    etcd_entries,
+    seconds_until,
+    wait_forgotten,
+    wait_idle,
+    wait_recovered,
+    write,
+)
+from stories.markers import duration
 from tests.support import heartbeats
 
 # Longer than HoraeMeta's 10 s and the inspector's interval of 5 s together.
-AWAY = 15.0
+DOWNTIME = 15.0
 PORT = 5500
 # The key contains the cluster's number.
 VIEW_KEY = "/horaedb/v1/cluster/%020d/cluster_view/latest_version"
@@ -76,44 +87,45 @@ def is_watching(keepers: List[Keeper]) -> bool:
     return any("watch: 3 mapped data nodes answer" in keeper.daemon.log() for keeper in keepers)
 
 
-@takes(110)
-def kept(stage: Any) -> Seen:
+@duration(110)
+def kept(context: Any) -> Results:
     """A data node is killed for 15 s, with keepers and, for comparison, without."""
-    results: Seen = {}
-    cluster = stage.cluster().start()
-    tables = table_per_shard(cluster)
+    results: Results = {}
+    cluster = context.cluster().start()
+    tables = create_table_per_shard(cluster)
     results["written"] = write(cluster, tables, 3)
-    settle(cluster)
-    before = cluster.view()
+    wait_idle(cluster)
+    original_map = cluster.shard_map()
     keepers = [Keeper(cluster, index) for index in range(3)]
     try:
         for keeper in keepers:
             keeper.daemon.start()
-        wait_for("a keeper that hears all nodes", lambda: is_watching(keepers), 15)
+        wait_for("a keeper that reaches all nodes", lambda: is_watching(keepers), 15)
         leader = cluster.leader()
         cluster.nodes[1].kill()
-        time.sleep(AWAY)
-        results["view with keepers"] = cluster.view() == before
+        time.sleep(DOWNTIME)
+        results["view with keepers"] = cluster.shard_map() == original_map
         cluster.nodes[1].start()
-        results["back after"] = wait_whole(cluster, tables)
+        results["back after"] = wait_recovered(cluster, tables)
         results["moves"] = sum(keeper.moves for keeper in keepers)
         results["leader moved"] = cluster.leader() != leader
         results["logs"] = "\n".join(keeper.daemon.log() for keeper in keepers)
         results["read"] = count(cluster, tables)
     finally:
         results["exit codes"] = [keeper.daemon.stop() for keeper in keepers]
-    settle(cluster)
-    lost = cluster.mapped_to(1)
+    wait_idle(cluster)
+    lost_shards = cluster.shards_mapped_to(1)
     cluster.nodes[1].kill()
-    results["forgotten without after"] = forgotten(cluster, lost)
+    results["forgotten without after"] = wait_forgotten(cluster, lost_shards)
     return results
 
 
 def missing_views(cluster: Cluster, leader: int) -> int:
     """Return how many changes of the shard map are in the leader's etcd but not known to the leader."""
     key = VIEW_KEY % cluster.clusters()[0]["ID"]
-    written = int(base64.b64decode(stored(cluster, key, leader)[0]["value"]))
-    return written - int(ask("POST", cluster.api(leader) + "/api/v1/getNodeShards", {"ClusterName": NAME}).body["data"]["ClusterTopologyVersion"])
+    stored_version = int(base64.b64decode(etcd_entries(cluster, key, leader)[0]["value"]))
+    reply = send_request("POST", cluster.api(leader) + "/api/v1/getNodeShards", {"ClusterName": NAME})
+    return stored_version - int(reply.body["data"]["ClusterTopologyVersion"])
 
 
 def miss_a_view(cluster: Cluster, leader: int, real: bool) -> None:
@@ -122,37 +134,37 @@ def miss_a_view(cluster: Cluster, leader: int, real: bool) -> None:
     but not read back.
     """
     if not real:
-        assert ask("PUT", cluster.api(leader) + "/debug/simulator/miss_view").status == 200
+        assert send_request("PUT", cluster.api(leader) + "/debug/simulator/miss_view").status == 200
         return
     with grpc.insecure_channel("%s:%d" % cluster.backend(leader)) as channel:
-        beat = channel.unary_unary(heartbeats.METHOD)
+        send_heartbeat = channel.unary_unary(heartbeats.METHOD)
         for number, name in enumerate(heartbeats.names(2000)):
             with contextlib.suppress(grpc.RpcError):
-                beat(heartbeats.heartbeat(NAME, name, 3000), timeout=0.001 + number % 20 * 0.0005)
+                send_heartbeat(heartbeats.heartbeat(NAME, name, 3000), timeout=0.001 + number % 20 * 0.0005)
             if missing_views(cluster, leader) > 0:
                 return
-    raise AssertionError("no heartbeat ended between the two")
+    raise AssertionError("no heartbeat timed out between the write to etcd and the read")
 
 
-@takes(60)
-def stayed_behind(stage: Any) -> Seen:
+@duration(60)
+def stayed_behind(context: Any) -> Results:
     """A leader that has missed the newest shard map in its own etcd, first without keepers, then with them."""
-    results: Seen = {}
-    cluster = stage.cluster(nodes=0, node_count=5000)
+    results: Results = {}
+    cluster = context.cluster(nodes=0, node_count=5000)
     cluster.start_members()
     leader = cluster.leader_index()
-    miss_a_view(cluster, leader, stage.binaries.real)
-    time.sleep(HEARTBEATS)
+    miss_a_view(cluster, leader, context.binaries.real)
+    time.sleep(HEARTBEAT_WAIT)
     results["behind when left alone"] = missing_views(cluster, leader) > 0
-    results["healthy"] = all(cluster.healthy(index) for index in range(3))
+    results["healthy"] = all(cluster.is_healthy(index) for index in range(3))
     keepers = [Keeper(cluster, index) for index in range(3)]
     try:
         for keeper in keepers:
             keeper.daemon.start()
         results["ended after"] = seconds_until("the keeper has the member killed", keepers[leader].take_kill_request, 40)
         cluster.members[leader].process.kill()
-        new = wait_for("another leader", lambda: cluster.leader() != cluster.members[leader].name and cluster.wait_leader(), 20)
-        results["behind after"] = missing_views(cluster, [member.name for member in cluster.members].index(new))
+        new_leader = wait_for("another leader", lambda: cluster.leader() != cluster.members[leader].name and cluster.wait_leader(), 20)
+        results["behind after"] = missing_views(cluster, [member.name for member in cluster.members].index(new_leader))
         results["logs"] = "\n".join(keeper.daemon.log() for keeper in keepers)
     finally:
         for keeper in keepers:

@@ -12,13 +12,13 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 from harness.cluster import CLIENT, NAME, Cluster
 from harness.process import wait_for
-from harness.web import ask, status_of
+from harness.web import send_request, status_of
 
-from stories.acts import Seen, count, forgotten, set_topology_type, settle, table_per_shard, write
-from stories.telling import takes
+from stories.helpers import Results, count, create_table_per_shard, set_topology_type, wait_forgotten, wait_idle, write
+from stories.markers import duration
 
 # Seconds. The panic occurs if less than a quarter of a lock's TTL is left.
-DANGER = 6
+PANIC_TTL = 6
 
 
 def topology_of(cluster: Cluster) -> Topology:
@@ -83,59 +83,59 @@ def topology_of(cluster: Cluster) -> Topology:
     return Topology(NAME, settings.topology, settings.shard_total, settings.node_count, "/horaedb", "proxy", 0, members, nodes)
 
 
-def start(stage: Any, seen: Seen) -> Cluster:
+def start_recorded_cluster(context: Any, results: Results) -> Cluster:
     """Start a healthy cluster with rows in every shard, and record its assignment."""
-    cluster: Cluster = stage.cluster().start()
-    seen["tables"] = table_per_shard(cluster)
-    seen["written"] = write(cluster, seen["tables"], 5)
-    settle(cluster)
+    cluster: Cluster = context.cluster().start()
+    results["tables"] = create_table_per_shard(cluster)
+    results["written"] = write(cluster, results["tables"], 5)
+    wait_idle(cluster)
     topology = topology_of(cluster)
     observation = observe(topology)
     verify.write_record(topology, observation, verify.assignment_of(topology, observation), 2.0)
-    seen["record"] = cluster.view()
+    results["record"] = cluster.shard_map()
     return cluster
 
 
-def locks_left(cluster: Cluster) -> List[int]:
+def lock_ttls(cluster: Cluster) -> List[int]:
     """Return the remaining seconds of the shard locks in etcd."""
-    keys = [base64.b64encode(("/horaedb/%s/shards%s" % (NAME, end)).encode()).decode() for end in "/0"]
-    locks = ask("POST", cluster.etcd(0) + "/v3/kv/range", {"key": keys[0], "range_end": keys[1]}).body.get("kvs", [])
-    leases = [ask("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in locks]
+    keys = [base64.b64encode(("/horaedb/%s/shards%s" % (NAME, suffix)).encode()).decode() for suffix in "/0"]
+    locks = send_request("POST", cluster.etcd(0) + "/v3/kv/range", {"key": keys[0], "range_end": keys[1]}).body.get("kvs", [])
+    leases = [send_request("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in locks]
     return [int(lease.get("TTL", 0)) for lease in leases]
 
 
-def serving(cluster: Cluster, index: int) -> None:
-    wait_for("db%d to answer" % (index + 1), lambda: answers(cluster, index), 20)
+def wait_responding(cluster: Cluster, index: int) -> None:
+    wait_for("db%d to answer" % (index + 1), lambda: responds(cluster, index), 20)
 
 
-def answers(cluster: Cluster, index: int) -> bool:
+def responds(cluster: Cluster, index: int) -> bool:
     try:
         return status_of(cluster.db(index) + "/") == 200
     except OSError:
         return False
 
 
-def end(cluster: Cluster, seen: Seen, repair: Repair) -> Seen:
+def record_final_state(cluster: Cluster, results: Results, repair: Repair) -> Results:
     cluster.wait_ready()
-    seen["same map"] = cluster.view() == seen["record"]
-    seen["read"] = count(cluster, seen["tables"])
-    seen["topology type"] = cluster.clusters()[0]["TopologyType"]
-    seen["scheduler"] = cluster.meta("GET", "/debug/clusters/%s/enableSchedule" % NAME)
-    seen["again"] = repair.restore().shards
-    return seen
+    results["same map"] = cluster.shard_map() == results["record"]
+    results["read"] = count(cluster, results["tables"])
+    results["topology type"] = cluster.clusters()[0]["TopologyType"]
+    results["scheduler"] = cluster.meta("GET", "/debug/clusters/%s/enableSchedule" % NAME)
+    results["again"] = repair.restore().shards
+    return results
 
 
-@takes(90)
-def two_of_eight(stage: Any) -> Seen:
+@duration(90)
+def two_of_eight(context: Any) -> Results:
     """The node with two shards was down for too long, and a manual repair was interrupted."""
-    results: Seen = {}
-    cluster = start(stage, results)
-    index = next(i for i in range(3) if len(cluster.mapped_to(i)) == 2)
-    lost: Set[int] = cluster.mapped_to(index)
+    results: Results = {}
+    cluster = start_recorded_cluster(context, results)
+    index = next(i for i in range(3) if len(cluster.shards_mapped_to(i)) == 2)
+    lost: Set[int] = cluster.shards_mapped_to(index)
     cluster.nodes[index].stop()
-    forgotten(cluster, lost)
+    wait_forgotten(cluster, lost)
     cluster.nodes[index].start()
-    serving(cluster, index)
+    wait_responding(cluster, index)
     set_topology_type(cluster, "dynamic")
     leader = cluster.leader()
     repair = Repair(topology_of(cluster))
@@ -144,23 +144,23 @@ def two_of_eight(stage: Any) -> Seen:
     restored = repair.restore()
     results["restored"], results["seconds"] = set(restored.shards) == lost, restored.elapsed
     results["leader moved"] = cluster.leader() != leader
-    return end(cluster, results, repair)
+    return record_final_state(cluster, results, repair)
 
 
-@takes(130)
-def eight_of_eight(stage: Any) -> Seen:
+@duration(130)
+def eight_of_eight(context: Any) -> Results:
     """All nodes were silent for too long. They still serve their shards, but nothing is routed to them."""
-    results: Seen = {}
-    cluster = start(stage, results)
+    results: Results = {}
+    cluster = start_recorded_cluster(context, results)
     disks: Dict[str, List[int]] = {"db%d" % (i + 1): sorted(disk_shards.on_disk(str(cluster.data(i)))) for i in range(3)}
-    results["disks"] = disks == {"db%d" % (i + 1): sorted(cluster.mapped_to(i)) for i in range(3)}
+    results["disks"] = disks == {"db%d" % (i + 1): sorted(cluster.shards_mapped_to(i)) for i in range(3)}
     for node in cluster.nodes:
         node.pause()
-    forgotten(cluster, set(range(8)))
+    wait_forgotten(cluster, set(range(8)))
     for node in cluster.nodes:
         node.resume()
     for index in range(3):
-        serving(cluster, index)
+        wait_responding(cluster, index)
     # Heartbeats come every 2 s, but no shard returns by itself.
     wait_for("shards to be served", lambda: sum(len(cluster.shards(i)) for i in range(3)) == 8, 40)
     repair = Repair(topology_of(cluster))
@@ -172,10 +172,10 @@ def eight_of_eight(stage: Any) -> Seen:
         index = int(host[2:]) - 1
         cluster.nodes[index].stop()
         cluster.nodes[index].start()
-        serving(cluster, index)
+        wait_responding(cluster, index)
     # As on slow hosts: some lock of a previous process is about to expire, and reacquiring it then causes a panic.
-    wait_for("a lock near its end", lambda: any(left < DANGER for left in locks_left(cluster)), 40, 0.3)
+    wait_for("a lock near its end", lambda: any(ttl < PANIC_TTL for ttl in lock_ttls(cluster)), 40, 0.3)
     results["restart afterwards"] = repair.plan()[1].restart
     results["seconds"] = repair.restore().elapsed
     results["panics"] = sum(node.log().count("we have to panic") for node in cluster.nodes)
-    return end(cluster, results, repair)
+    return record_final_state(cluster, results, repair)
