@@ -59,8 +59,8 @@ WITH_ANSIBLE = tuple(
 WITHOUT_ANSIBLE = ("tests/unit", "tests/simulator", *(f"--ignore={path}" for path in WITH_ANSIBLE))
 # Unit tests mostly wait for processes, etcd and timers, so several can run at once.
 AT_A_TIME = ("-n", "4")
-# Don't set faulthandler_timeout: it reads the stacks of running threads, which sometimes crashes Python 3.11, and a story takes longer than any useful
-# limit.
+# Don't set faulthandler_timeout: it reads the stacks of running threads, which sometimes crashes Python 3.11, and a contract test takes longer than
+# any useful limit.
 PYTEST = ("pytest", "-p", "no:cacheprovider", "--quiet", "--durations=5")
 
 

@@ -105,7 +105,7 @@ def test_a_case_is_compared_with_its_record(tmp_path: pathlib.Path) -> None:
     assert reloaded.summary.unrecorded == ["new"] and reloaded.summary.differences == ["other: rows: recorded 5, got 4"]
 
 
-def test_recording_part_of_a_story_keeps_its_other_results(tmp_path: pathlib.Path) -> None:
+def test_recording_part_of_a_scenario_keeps_its_other_results(tmp_path: pathlib.Path) -> None:
     """A run of a single test must not delete the records of other tests."""
     for rows, key, date in ((5, "rows", "2026-11-26"), (6, "map", "2026-11-27")):
         records = Records(tmp_path)
@@ -132,7 +132,7 @@ def _with_keys_read(actual: Any, *keys: str) -> TrackedResults:
         (False, [["m2"]], 1),
     ],
 )
-def test_a_failed_story_is_repeated_only_if_a_real_leader_hung(
+def test_a_failed_scenario_is_repeated_only_if_a_real_leader_hung(
     real: bool, hung: List[List[str]], attempts: int, store: Store, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     hung_per_attempt, contexts = iter(hung), []
