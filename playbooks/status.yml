@@ -48,5 +48,5 @@
         not __status_cluster.status.findings | map(attribute='severity')
         | intersect({'problem': ['error'], 'warning': ['error', 'warning'], 'never': []}[horaedb_cluster_status_fail | default('problem')])
     - name: Fail because of the findings
-      ansible.builtin.fail: {msg: "The cluster has findings: see above. With -e horaedb_cluster_status_fail=never this playbook doesn't fail because of them."}
+      ansible.builtin.fail: {msg: "The cluster has findings. They are listed with their remedies below the tables."}
       run_once: true

@@ -173,6 +173,9 @@ def _remedy(topology: Topology, observation: Observation, problem: checks.Proble
         return "This is normal for a few seconds after an election. Start the data nodes that don't answer, and check again."
     if problem.kind == checks.SILENT and problem.host is None:
         return "These tables are unavailable. horaedb.cluster.site starts a stopped data node."
+    node_service = _service(host_states, problem.host or "", "horaedb")
+    if node_service and not node_service["active"] and problem == checks.node_problem(topology, observation, problem.host or ""):
+        return "Its service isn't running. horaedb.cluster.site starts it. If its disk is lost, see docs/troubleshooting.md#disasters."
     silent = [member for member in topology.members if (state := observation.member(member.host)) and not state.reachable]
     if problem.kind != checks.SILENT or problem not in [checks.member_problem(topology, observation, member.host) for member in silent]:
         return REMEDIES.get(problem.kind, "")
@@ -256,17 +259,22 @@ def _snapshot_findings(
 ) -> Iterator[StatusFinding]:
     remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups."
     if snapshot is None and not has_leader:
-        snapshot_dir = next((state.snapshot_dir for state in host_states.values() if state and state.snapshot_dir), "horaemeta_snapshot_dir")
         message = "without a leader, the time of the last metadata backup can't be read"
-        yield StatusFinding(WARNING, None, message, "The snapshots are in %s on the members." % snapshot_dir, "snapshot")
+        yield StatusFinding(WARNING, None, message, _snapshot_places(host_states), "snapshot")
     elif snapshot is None:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata has never been saved", remedy, "snapshot")
     elif (days := (now - journal.time_of(snapshot["at"])).days) >= OLD_SNAPSHOT_DAYS:
         yield StatusFinding(WARNING, None, "HoraeMeta's metadata was last saved %d days ago" % days, remedy, "snapshot")
     elif folder := _dir_of_missing_snapshot(snapshot, host_states):
-        yield StatusFinding(
-            WARNING, snapshot["host"], "the last snapshot of the metadata is no longer in %s, here or on another member" % folder, remedy, "snapshot"
-        )
+        yield StatusFinding(WARNING, None, "no member has the last snapshot of the metadata in %s" % folder, remedy, "snapshot")
+
+
+def _snapshot_places(host_states: Mapping[str, Optional[HostStatus]]) -> str:
+    newest = [(max(state.snapshots), host, state.snapshot_dir) for host, state in host_states.items() if state and state.snapshots]
+    if not newest:
+        return "No snapshot was found on the members that could be checked. Look for a copy on the controller."
+    name, host, folder = max(newest)
+    return "The newest snapshot that was found is %s:%s." % (host, os.path.join(folder, name))
 
 
 def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: Mapping[str, Optional[HostStatus]]) -> str:

@@ -250,16 +250,16 @@ def test_an_old_snapshot_is_a_warning(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("files", "hosts"),
+    ("files", "is_missing"),
     [
-        ({"meta2": ["20261218T095959Z.snapshot"]}, []),
-        ({"meta1": ["20261218T095958Z.snapshot"], "meta2": []}, []),
-        ({"meta1": []}, []),
-        ({"meta2": []}, ["meta2"]),
-        ({"meta2": ["20261217T100000Z.snapshot", "other.snapshot"]}, ["meta2"]),
+        ({"meta2": ["20261218T095959Z.snapshot"]}, False),
+        ({"meta1": ["20261218T095958Z.snapshot"], "meta2": []}, False),
+        ({"meta1": []}, False),
+        ({"meta2": []}, True),
+        ({"meta2": ["20261217T100000Z.snapshot", "other.snapshot"]}, True),
     ],
 )
-def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, hosts):
+def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, is_missing):
     host_statuses = {}
     for host, names in files.items():
         folder = tmp_path / ("%s's backups" % host)
@@ -272,7 +272,7 @@ def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, hosts):
         )
     report = status(world, host_statuses)
     assert [(finding["kind"], finding["severity"], finding["host"]) for finding in report["findings"]] == [("snapshot", "warning", host) for host in hosts]
-    assert any(line.startswith("last snapshot") for line in table.lines(report, NOW)) == (not hosts)
+    assert any(line.startswith("last snapshot") for line in table.lines(report, NOW)) == (not is_missing)
 
 
 def test_data_nodes_are_not_called_healthy_without_a_shard_map(world):
@@ -391,3 +391,19 @@ def test_the_plan_lists_installations_changes_lost_shards_and_restarts(
     results: Any, members: list[str], nodes: list[str], lost: list[int], patterns: list[str]
 ) -> None:
     assert all(re.search(pattern, line) for pattern, line in zip(patterns, site_plan.lines(results, members, nodes, lost, {}), strict=True))
+
+
+@pytest.mark.parametrize(("names", "expected"), [((), "No snapshot"), (("20261217T100000Z.snapshot", "20261218T100000Z.snapshot"), "meta2:/b/20261218T")])
+def test_without_a_leader_only_snapshots_that_exist_are_named(world, names, expected):
+    world.stop()
+    states = {"meta1": replace(HEALTHY_HOST, snapshot_dir="/b", snapshots=names[:1]), "meta2": replace(HEALTHY_HOST, snapshot_dir="/b", snapshots=names)}
+    [remedy] = [finding["remedy"] for finding in status(world, states, snapshot=None)["findings"] if finding["kind"] == "snapshot"]
+    assert expected in remedy
+
+
+@pytest.mark.parametrize("is_active", [False, True])
+def test_a_stopped_service_is_named_as_the_cause_of_a_silent_data_node(world, is_active):
+    world.nodes["db2"].stop()
+    state = replace(HEALTHY_HOST, services={"horaedb": replace(HEALTHY_HOST.services["horaedb"], active=is_active)})
+    [remedy] = [finding["remedy"] for finding in status(world, {"db2": state})["findings"] if finding["host"] == "db2"]
+    assert ("isn't running" in remedy, "log" in remedy) == (not is_active, is_active)
