@@ -192,7 +192,8 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
         # Make the path absolute, because `copy` would search in the role.
         return {"host": "", "path": os.path.join(os.environ.get("PWD", ""), os.path.expanduser(wanted or "")), "refusal": ""}
     if not names:
-        reason = "no member has anything to restore from. No host has been touched."
+        named = "the source %s doesn't exist, and " % wanted if wanted and wanted != "newest" else ""
+        reason = "%sno member has a database or a snapshot to restore from. No host has been touched." % named
         return {"host": "", "path": "", "refusal": reason + " Name a snapshot on the controller with -e horaemeta_restore_from=PATH"}
     lines = [
         "  -e horaemeta_restore_from=%s    revision %d, %d keys, written %s" % (name, source["revision"], source["keys"], source["changed"])

@@ -28,5 +28,8 @@
   run_once: true
 
 - name: Show the source
-  horaedb.cluster.show: {text: "The source is {{ __horaemeta_source.path }} on {{ __horaemeta_source.host or 'the controller' }}."}
+  horaedb.cluster.show:
+    text: >-
+      The source is {{ __horaemeta_source.path }} on {{ __horaemeta_source.host or 'the controller' }}. Tables that were created after it was written will
+      be lost.
   run_once: true
