@@ -23,6 +23,6 @@
   register: operation_wait_ready
   failed_when: operation_wait_ready is failed and not operation_wait_ready.hung | default([])
 
-- name: End hung members and wait again
+- name: Retry the wait
   ansible.builtin.include_tasks: wait_again.yml
   when: operation_wait_ready.hung | default([]) | length > 0
