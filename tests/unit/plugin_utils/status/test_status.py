@@ -271,7 +271,7 @@ def test_a_deleted_snapshot_is_a_warning(world, tmp_path, files, is_missing):
             host_look.parse(subprocess.run(["sh"], input=command, capture_output=True, text=True, check=True).stdout), services={}, disks={}
         )
     report = status(world, host_statuses)
-    assert [(finding["kind"], finding["severity"], finding["host"]) for finding in report["findings"]] == [("snapshot", "warning", host) for host in hosts]
+    assert [(finding["kind"], finding["severity"], finding["host"]) for finding in report["findings"]] == [("snapshot", "warning", None)] * is_missing
     assert any(line.startswith("last snapshot") for line in table.lines(report, NOW)) == (not is_missing)
 
 
