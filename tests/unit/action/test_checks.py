@@ -167,6 +167,7 @@ def test_invalid_role_variables_of_all_play_hosts_are_refused_together(play: Pla
         ("value.type", "m1, m2", "horaemeta_http_port"),
         ("value.type", "m1", "horaemeta_keep_generations"),
         ("value.type", "d1", "horaedb_private_users"),
+        ("artifact.binary", "d2", "horaedb_binary"),
     ]
 
 
