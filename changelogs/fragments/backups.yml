@@ -11,3 +11,4 @@ bugfixes:
   - backup.yml, restore.yml, report.yml, support.yml - relative paths start in the working directory.
   - backup.yml - the copy on the controller is readable only by its owner, and the run prints its name.
   - restore.yml - no longer leaves a second journal entry that appears as interrupted.
+  - data_copy - refuses a mount inside the data directory in check mode too.

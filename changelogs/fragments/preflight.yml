@@ -12,3 +12,5 @@ bugfixes:
   - role preflight - detects a lost disk also if the directory is a link or ends with a slash.
   - storage_check - connects as HoraeDB does, through its proxy, and refuses certificates of a private CA.
   - config_check, adopt.yml, repair.yml - read files with a byte order mark.
+  - storage_check - recognizes mount points with letters outside ASCII.
+  - adopt.yml, connection_check - name the remedy if sudo refuses to run their command.
