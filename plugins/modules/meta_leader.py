@@ -182,7 +182,7 @@ def main() -> None:
         module.fail_json(**result_of(error))
     changed = move.before != move.after
     diff = {"before": "leader: %s\n" % move.before, "after": "leader: %s\n" % move.after} if changed else {}
-    module.exit_json(changed=changed, leader=move.after, previous=move.before, elapsed=round(move.elapsed, 1), msg=move.why, diff=diff)
+    module.exit_json(changed=changed, leader=move.after, previous=move.before, elapsed=round(move.elapsed, 1), msg=move.reason, diff=diff)
 
 
 if __name__ == "__main__":

@@ -137,7 +137,7 @@ class HoraeMeta:
         try:
             self._request("GET", "/debug/clusters/%s/enableSchedule" % cluster)
         except BadAnswer as error:
-            if "invalid topology type" in error.why:
+            if "invalid topology type" in error.reason:
                 return False
             raise
         return True

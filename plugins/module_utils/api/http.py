@@ -60,7 +60,7 @@ class CallFailed(Failure):
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(self.sentence % (url, reason))
         self.url = url
-        self.why = reason
+        self.reason = reason
 
 
 class Unreachable(CallFailed):

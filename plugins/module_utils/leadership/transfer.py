@@ -56,7 +56,7 @@ class Moved:
 
     before: Optional[str]
     after: Optional[str]
-    why: str
+    reason: str
     elapsed: float = 0.0
 
 

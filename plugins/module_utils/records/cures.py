@@ -29,14 +29,14 @@ class Cured:
 
     member: str
     at: str
-    why: str
+    reason: str
     seconds: float = 0.0
 
     def to_json(self) -> str:
-        return json.dumps({"member": self.member, "at": self.at, "why": self.why, "seconds": self.seconds})
+        return json.dumps({"member": self.member, "at": self.at, "why": self.reason, "seconds": self.seconds})
 
     def __str__(self) -> str:
-        return "member %s was cured at %s%s: %s" % (self.member, self.at, " after %.1f s" % self.seconds if self.seconds else "", self.why)
+        return "member %s was cured at %s%s: %s" % (self.member, self.at, " after %.1f s" % self.seconds if self.seconds else "", self.reason)
 
 
 def prefix(cluster: str) -> str:

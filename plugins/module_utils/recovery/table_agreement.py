@@ -122,7 +122,7 @@ class TableAgreement:
                 try:
                     leader.delete_table(self._topology.cluster, table.name)
                 except BadAnswer as error:
-                    if "not found" not in error.why:
+                    if "not found" not in error.reason:
                         raise
 
     def _tables_by_shard(self, shards: Sequence[int]) -> Dict[int, Tuple[TableEntry, ...]]:

@@ -38,14 +38,14 @@ Evidence = Mapping[str, Sequence[int]]
 
 @dataclass(frozen=True)
 class Proposal:
-    """Proposed data nodes for lost shards. `shards`: shard -> inventory host, if there is a likely one. `why`: the evidence, one sentence each."""
+    """Proposed data nodes for lost shards. `shards`: shard -> inventory host, if there is a likely one. `reasons`: the evidence, one sentence each."""
 
     shards: Mapping[int, str]
     sure: bool
-    why: Tuple[str, ...]
+    reasons: Tuple[str, ...]
 
     def to_dict(self) -> Dict[str, Any]:
-        return {"shards": {str(shard): host for shard, host in sorted(self.shards.items())}, "sure": self.sure, "why": list(self.why)}
+        return {"shards": {str(shard): host for shard, host in sorted(self.shards.items())}, "sure": self.sure, "why": list(self.reasons)}
 
 
 class DiskEmpty(Failure):

@@ -141,7 +141,7 @@ class DynamicWindow:
                 "the topology type is static again, but the leader %s, which moves shards away from their data, and its leadership can't "
                 "be moved: %s. Restart HoraeMeta there as soon as another member can lead" % (reason, error)
             ) from error
-        self._notes.append("%s to start the static scheduler: %s %s" % (result.why, result.before, reason))
+        self._notes.append("%s to start the static scheduler: %s %s" % (result.reason, result.before, reason))
 
     @property
     def _has_one_member(self) -> bool:

@@ -47,4 +47,4 @@ def plan(repair: Repair, disks: Mapping[str, Sequence[int]], accept_proposal: bo
 def describe(topology: Topology, planned: Plan, proposal: Optional[disk_shards.Proposal]) -> List[str]:
     if proposal is None:
         return planned.lines(topology)
-    return [*planned.lines(topology), "proposal (%s):" % ("sure" if proposal.sure else "in doubt"), *("  " + reason for reason in proposal.why)]
+    return [*planned.lines(topology), "proposal (%s):" % ("sure" if proposal.sure else "in doubt"), *("  " + reason for reason in proposal.reasons)]

@@ -189,7 +189,7 @@ class Repair:
             result = transfer.TransferRequest(self.topology, "moved", None, self.request_timeout).execute(transfer.TIMEOUT, self.clock)
         except transfer.TransferRefused as error:
             raise NotRestored(str(error)) from error
-        self.notes.append(result.why)
+        self.notes.append(result.reason)
 
         def poll(_elapsed: float) -> Optional[str]:
             current_plan = self.plan()[1]

@@ -87,10 +87,10 @@ class Transaction:
             try:
                 self._do(step)
             except (NotReady, Refused, OSError) as failure:
-                if step.do not in ACTIVATION:
+                if step.kind not in ACTIVATION:
                     raise
                 self._roll_back(failure)
-            self.done.append(step.words)
+            self.done.append(step.description)
 
     def _do(self, step: Step) -> None:
         actions: Dict[StepKind, Callable[[str], None]] = {
@@ -115,7 +115,7 @@ class Transaction:
             StepKind.SETTLE: self._settle,
             StepKind.PRUNE: self._prune,
         }
-        actions[step.do](step.arg)
+        actions[step.kind](step.arg)
 
     # Files of the host
 

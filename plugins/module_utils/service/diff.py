@@ -20,8 +20,8 @@ _HIDDEN = "# (the difference is in a masked value)\n"
 
 def diff(host: Host, desired: Desired, host_state: ServiceFacts, steps: Sequence[Step], redactor: Redactor) -> List[Dict[str, str]]:
     """Return one entry for each file that is written, one for the binary and one for the service."""
-    kinds = {step.do for step in steps}
-    entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.do is StepKind.OUTSIDE]
+    kinds = {step.kind for step in steps}
+    entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.kind is StepKind.OUTSIDE]
     base = _base(desired, host_state)
     if StepKind.STAGE in kinds or any(d.kind != "attributes" for d in host_state.damage):
         entries += _texts(host, desired, base, redactor)

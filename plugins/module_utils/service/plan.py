@@ -119,10 +119,10 @@ class StepKind(str, enum.Enum):
 
 @dataclass(frozen=True)
 class Step:
-    """One step of a plan. `words`: its description for operators."""
+    """One step of a plan. Operators see its `description`."""
 
-    do: StepKind
-    words: str
+    kind: StepKind
+    description: str
     arg: str = ""
 
 
@@ -208,7 +208,7 @@ def _prune(desired: Desired, host_state: ServiceFacts, steps: List[Step], keep: 
     if not steps:
         return []
     used = {host_state.current, desired.generation}
-    if not any(step.do is StepKind.SETTLE for step in steps):
+    if not any(step.kind is StepKind.SETTLE for step in steps):
         used |= {host_state.previous, host_state.staged, host_state.service.running, generation_of(host_state.unit)}
     spare = [g for g in host_state.generations if g not in used]
     return [Step(StepKind.PRUNE, "remove generation %s" % g, g) for g in spare[: max(0, len(spare) - keep)]]

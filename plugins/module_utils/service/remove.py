@@ -79,8 +79,8 @@ def carry_out(host: Host, layout: Layout, service: Service, steps: Sequence[Step
         StepKind.RMDIR: lambda path: None if host.names(path) else host.remove(path),
     }
     for step in steps:
-        actions[step.do](step.arg)
-    return [step.words for step in steps]
+        actions[step.kind](step.arg)
+    return [step.description for step in steps]
 
 
 def _outside_paths(

@@ -80,7 +80,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
     result = {"diff": diff.diff(host, desired, host_state, steps, redactor)} if with_diff else {}
     if check_mode:
-        planned_steps = ["install package %s" % name for name in packages] + [step.words for step in steps]
+        planned_steps = ["install package %s" % name for name in packages] + [step.description for step in steps]
         return dict(outcome(host, desired, host_state, steps), changed=True, steps=planned_steps, **result)
     needs = ["packages"] if packages else []
     if lacks_binary and not options["binary"].get("path"):
@@ -90,7 +90,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     if needs:
         return dict(_NOTHING, needs=needs, packages=packages)
     first_run = dict(_carry_out(host, options, desired, host_state, steps, redactor), **result)
-    if not any(step.do is StepKind.SELECT for step in steps) or first_run["running"] is not None:
+    if not any(step.kind is StepKind.SELECT for step in steps) or first_run["running"] is not None:
         return first_run
     # The process was left running, but has died since, for example in a crash loop. There is no need to wait for a rolling
     # restart, and the staged generation may fix the cause.
@@ -155,7 +155,7 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
         raise Refused("%s isn't deployed on this host, so there is nothing to restart. Run horaedb.cluster.site." % layout.service)
     service = inspect.service(host, layout)
     steps = remove.rerun_plan(layout, service)
-    result = dict(_NOTHING, changed=True, steps=[step.words for step in steps], running=generation, generation=generation)
+    result = dict(_NOTHING, changed=True, steps=[step.description for step in steps], running=generation, generation=generation)
     if check_mode:
         return result
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
@@ -194,7 +194,7 @@ def _stop_or_remove(host: Host, options: Mapping[str, Any], check_mode: bool, wi
         if protected:
             _wait_stopped(host, layout, lambda: _until_protected(options["protection"]), options["ready_timeout"])
     running = service.running if check_mode or not steps else None
-    result = dict(_NOTHING, changed=bool(steps), steps=[step.words for step in steps], running=running)
+    result = dict(_NOTHING, changed=bool(steps), steps=[step.description for step in steps], running=running)
     if options["state"] == "absent" and not check_mode:
         result["kept"] = remove.kept_directories(host, layout, service_spec.links_of(options))
     if with_diff and steps:
@@ -262,7 +262,7 @@ def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import preconditions
     from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import not_older
 
-    kinds = {step.do for step in steps}
+    kinds = {step.kind for step in steps}
     # A new generation is tested and compared when it is staged.
     if not options["downgrade"] and desired.generation in host_state.generations:
         manifest = inspect.manifest(host, desired.directory)
@@ -296,7 +296,7 @@ def _lacks_binary(desired: Desired, host_state: ServiceFacts) -> bool:
 
 
 def _verbs(steps: Tuple[Step, ...]) -> List[str]:
-    return [step.arg for step in steps if step.do is StepKind.RESTART]
+    return [step.arg for step in steps if step.kind is StepKind.RESTART]
 
 
 def _until_ready(options: Mapping[str, Any]) -> Any:

@@ -165,11 +165,11 @@ class OtherState:
 
 @dataclass(frozen=True)
 class Decision:
-    """A decision. `about` identifies it, because `why` contains changing times. It is logged when `about` changes."""
+    """A decision. It is logged when `identity` changes, because `reason` contains changing times."""
 
-    do: str
-    why: str
-    about: str = ""
+    action: str
+    reason: str
+    identity: str = ""
     target: str = ""
 
 
@@ -329,14 +329,14 @@ class Keeper:
         decision = self.decision
         self._stepped = now
         if failure:
-            self.counts[decision.do + "_failed"] += 1
+            self.counts[decision.action + "_failed"] += 1
             self._targets_failed[decision.target] = self._targets_failed.get(decision.target, 0) + 1
             self._wait_until = now + min(self._settings.interval * 2**self._failures, self._settings.pause)
             self._failures += 1
         else:
-            self.counts[decision.do + "_done"] += 1
+            self.counts[decision.action + "_done"] += 1
             self._failures = 0
-            self._wait_until = now + (self._settle if decision.do == MOVE else max(self._settle, self._settings.pause))
+            self._wait_until = now + (self._settle if decision.action == MOVE else max(self._settle, self._settings.pause))
 
     def _decide(self, now: float) -> Decision:
         settings, own = self._settings, self._own
@@ -362,7 +362,7 @@ class Keeper:
             # A leadership that is older than this process doesn't have to wait.
             self._took_over = now if self._since is not None else now - settings.pause
         due = self._silent(now, own) if settings.topology_type == STATIC else self._missing(now, own)
-        return due if due.do == WATCH else self._act(now, own, due, self._took_over)
+        return due if due.action == WATCH else self._act(now, own, due, self._took_over)
 
     def _silent(self, now: float, own: OwnState) -> Decision:
         """Static topology: find mapped nodes that are silent and that this leader would forget."""
@@ -407,18 +407,18 @@ class Keeper:
         settings = self._settings
         pause_left = settings.pause - (now - took_over)
         if pause_left > 0:
-            return Decision(WATCH, "%s; the leader is new, waiting %.1f s" % (due.why, pause_left), "young " + due.about)
+            return Decision(WATCH, "%s; the leader is new, waiting %.1f s" % (due.reason, pause_left), "young " + due.identity)
         if now < self._wait_until:
-            return Decision(WATCH, "%s; waiting for the last action to take effect" % due.why, "wait " + due.about)
+            return Decision(WATCH, "%s; waiting for the last action to take effect" % due.reason, "wait " + due.identity)
         if not settings.others:
-            if due.about.startswith("missing") or not settings.restart_file:
-                return Decision(IDLE, "%s, and there is no other member that could lead" % due.why, "no target " + due.about)
-            return Decision(RESTART, "%s: restarting the only member" % due.why, due.about)
+            if due.identity.startswith("missing") or not settings.restart_file:
+                return Decision(IDLE, "%s, and there is no other member that could lead" % due.reason, "no target " + due.identity)
+            return Decision(RESTART, "%s: restarting the only member" % due.reason, due.identity)
         targets = self.targets(now, own)
         if not targets:
-            return Decision(IDLE, "%s, and no other member is healthy, voting and in sync" % due.why, "no target " + due.about)
+            return Decision(IDLE, "%s, and no other member is healthy, voting and in sync" % due.reason, "no target " + due.identity)
         target = min(targets, key=lambda name: self._targets_failed.get(name, 0))
-        return Decision(MOVE, "%s: moving the leadership to %s" % (due.why, target), due.about, target)
+        return Decision(MOVE, "%s: moving the leadership to %s" % (due.reason, target), due.identity, target)
 
     def targets(self, now: float, own: OwnState) -> List[str]:
         """Return the other members that can take over from this host's member."""

@@ -66,7 +66,7 @@ def cure(settings: Settings, order: Order) -> Outcome:
         if not leads and not _wait_for_quorum(settings, own.names(member), handover.SPARED - order.since):
             return Outcome("member %s was restarted while the keeper waited for the other members" % member.name)
         key = cures.key(settings.cluster, int(now * 1000), member.name)
-        cured = cures.Cured(member.name, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now)), order.why)
+        cured = cures.Cured(member.name, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now)), order.reason)
         cures.write(_own_etcd(settings), key, cured, keys)
         failure = request_unit(settings.kill_file, "kill")
         return Outcome(failure) if failure else Outcome(record=(key, cured), remark=remark)

@@ -46,8 +46,8 @@ class Order:
     REVOKE: `lease` is the lease to revoke.
     """
 
-    do: str
-    why: str = ""
+    action: str
+    reason: str = ""
     target: str = ""
     lease: int = 0
     led: float = PERIOD
@@ -168,13 +168,13 @@ class LeaderWatch:
 
     def done(self, order: Order, now: float, failure: str, left: str = "", record: Optional[Record] = None) -> None:
         """Record the result of an action. `left`: why the member was given up. `record`: the cure's record in etcd."""
-        if order.do == RECORD:
+        if order.action == RECORD:
             self._cured = None
             return
         self.left = left
         if not left:
-            self.counts["%s_%s" % (order.do, "failed" if failure else "done")] += 1
-        if order.do == REVOKE:
+            self.counts["%s_%s" % (order.action, "failed" if failure else "done")] += 1
+        if order.action == REVOKE:
             self._revoke_after = now + (self._settings.pause if failure else 0.0)
             return
         self._wait_until = now + (PATIENCE if left else self._settings.interval if failure else AGAIN)

@@ -53,7 +53,7 @@ def act(settings: Settings, decision: Decision) -> str:
         if own.topology_type != settings.topology_type:
             # A leader that starts while the type is dynamic would run the dynamic scheduler, which moves shards away from their data.
             return "cluster %s now has %s topology" % (settings.cluster, own.topology_type)
-        if decision.do == MOVE:
+        if decision.action == MOVE:
             move_leadership(settings, decision.target)
             return ""
         return request_unit(settings.restart_file, "restart")
@@ -67,7 +67,7 @@ def act(settings: Settings, decision: Decision) -> str:
 def metrics(keeper: Keeper, leadership: LeaderWatch, now: float) -> str:
     """Return the metrics in Prometheus's text format."""
     prefix = "horaedb_shard_keeper_"
-    states = [('{state="%s"}' % state, float(keeper.decision.do == state)) for state in (STANDBY, IDLE, WATCH, MOVE, RESTART)]
+    states = [('{state="%s"}' % state, float(keeper.decision.action == state)) for state in (STANDBY, IDLE, WATCH, MOVE, RESTART)]
     silences = [('{node="%s"}' % name, round(keeper.silence(name, now), 1)) for name in sorted(keeper.nodes)]
     rows = [
         ("leading", "gauge", "Whether this host's member leads.", [("", float(keeper.is_leading()))]),
@@ -108,9 +108,9 @@ class Log:
             # A full disk must not stop the keeper. The status page and the metrics still work.
             return
 
-    def change(self, topic: str, about: str, text: str) -> None:
-        if self._last.get(topic) != about:
-            self._last[topic] = about
+    def change(self, topic: str, state: str, text: str) -> None:
+        if self._last.get(topic) != state:
+            self._last[topic] = state
             if text:
                 self.write(text)
 
@@ -170,18 +170,18 @@ class Watch:
             order = self._leadership.step(now, targets)
             state, reason = self._leadership.state(now), self._leadership.describe(now)
         self.log.change("leadership", state, reason if state in (HUNG, LEFT) else "")
-        if order.do != NOTHING and not self._once:
+        if order.action != NOTHING and not self._once:
             self._execute(order)
 
     def _execute(self, order: Order) -> None:
-        if order.do == RECORD:
+        if order.action == RECORD:
             self._record_recovery(order)
             return
         if self._dry:
             outcome = Outcome("dry run, nothing done")
-        elif order.do == REVOKE:
+        elif order.action == REVOKE:
             outcome = Outcome(revoke(self.settings, order.lease))
-        elif order.do == FENCE:
+        elif order.action == FENCE:
             # There is no record, because the member's etcd is cut off.
             outcome = Outcome(request_unit(self.settings.kill_file, "kill"))
         else:
@@ -193,13 +193,13 @@ class Watch:
         if outcome.left:
             self.log.change("leadership", state, reason)
             return
-        action = "%s: %s" % (order.do, order.why)
-        if order.do == CURE:
+        action = "%s: %s" % (order.action, order.reason)
+        if order.action == CURE:
             details = (action, order.target or "the member that etcd elects", self.settings.member.name)
             action = "%s: moving the leadership to %s and killing %s" % details
         result = "failed: " + outcome.failure if outcome.failure else "done" + (", but " + outcome.remark if outcome.remark else "")
         # Log repeated failures once, but every success.
-        self.log.change("order", "%s %s %s" % (order.do, order.target, result), "%s: %s" % (action, result))
+        self.log.change("order", "%s %s %s" % (order.action, order.target, result), "%s: %s" % (action, result))
         if not outcome.failure:
             self.log.change("order", "", "")
 
@@ -238,12 +238,12 @@ class Watch:
     def step(self) -> Decision:
         with self._lock:
             decision = self._keeper.step(time.monotonic())
-        acts = decision.do in (MOVE, RESTART)
+        acts = decision.action in (MOVE, RESTART)
         action_count = " %d" % sum(self._keeper.counts.values()) if acts else ""
-        self.log.change("decision", decision.do + decision.about + action_count, "%s: %s" % (decision.do, decision.why))
+        self.log.change("decision", decision.action + decision.identity + action_count, "%s: %s" % (decision.action, decision.reason))
         if acts:
             failure = "" if self._dry else act(self.settings, decision)
-            self.log.write("%s: %s" % (decision.do, "failed: " + failure if failure else "dry run, nothing done" if self._dry else "done"))
+            self.log.write("%s: %s" % (decision.action, "failed: " + failure if failure else "dry run, nothing done" if self._dry else "done"))
             with self._lock:
                 self._keeper.done(time.monotonic(), failure)
         return decision
@@ -255,7 +255,7 @@ class Watch:
     def status(self) -> str:
         with self._lock:
             now, keeper = time.monotonic(), self._keeper
-            lines = ["%s: %s" % (keeper.decision.do, keeper.decision.why)]
+            lines = ["%s: %s" % (keeper.decision.action, keeper.decision.reason)]
             lines.append("leadership: %s: %s" % (self._leadership.state(now), self._leadership.describe(now)))
             for name, node in sorted(keeper.nodes.items()):
                 if node.failing is not None:

@@ -202,9 +202,9 @@ class Timeline:
             host.next_step = self.now + 0.5
             self._look(host)
             decision = keeper.step(self.now)
-            if decision.do in (service.MOVE, service.RESTART):
+            if decision.action in (service.MOVE, service.RESTART):
                 self.moves.append((self.now, host.member, decision.target))
-                if decision.do == service.RESTART:
+                if decision.action == service.RESTART:
                     self.leader, self._elected = None, (self.now + ELECTION, host.member)
                 else:
                     self.hand_over(decision.target)

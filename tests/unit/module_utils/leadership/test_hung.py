@@ -306,7 +306,7 @@ def test_a_hung_member_is_killed_after_it_has_handed_over(world):
     member, unit = end_hang(world)
     assert (unit.kills, world.moves, world.leader) == (1, [("meta1", "meta2")], "meta2")
     [cure] = world.cures
-    assert cure.member == "name-meta1" and "reports itself" in cure.why
+    assert cure.member == "name-meta1" and "reports itself" in cure.reason
 
 
 def test_a_hung_successor_also_hands_over_and_is_reported(world):

@@ -180,14 +180,14 @@ def test_a_stop_is_allowed_if_the_quorum_is_already_lost(world):
         member.healthy = False
     moved = execute(world, "away", "meta1")
     assert moved.after is None
-    assert "no member is healthy" in moved.why
+    assert "no member is healthy" in moved.reason
 
 
 def test_a_single_member_has_no_successor(make_world):
     world = make_world(members=1)
     moved = execute(world, "away", "meta1")
     assert (moved.before, moved.after) == ("meta1", "meta1")
-    assert "only member" in moved.why
+    assert "only member" in moved.reason
     with pytest.raises(TransferRefused, match="Restart it instead"):
         execute(world, "moved")
 

@@ -89,7 +89,7 @@ def test_a_proposal_reports_its_certainty_and_its_reasons(world: RepairWorld, na
     table_counts = disk_shards.tables(topology, observation, (0, 3, 6), 1.0)
     proposal = disk_shards.propose(topology, observation, (0, 3, 6), disks, table_counts)
     assert proposal.sure == sure
-    assert [fragment for fragment in fragments if not any(fragment in reason for reason in proposal.why)] == []
+    assert [fragment for fragment in fragments if not any(fragment in reason for reason in proposal.reasons)] == []
     if sure:
         assert {shard: host for shard, host in proposal.shards.items() if shard != 3} == {0: "db1", 6: "db1"}
 

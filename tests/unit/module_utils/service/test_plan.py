@@ -72,18 +72,18 @@ CASES = [
 
 @pytest.mark.parametrize(("case", "facts", "state", "steps"), CASES, ids=["%s, %s" % (case, state) for case, _facts, state, _steps in CASES])
 def test_each_host_state_gets_the_expected_steps(case: str, facts: ServiceFacts, state: str, steps: List[str]) -> None:
-    assert [step.do for step in plan(DESIRED, facts, state)] == steps, case
+    assert [step.kind for step in plan(DESIRED, facts, state)] == steps, case
 
 
 @pytest.mark.parametrize("facts", {id(facts): facts for _case, facts, _state, _steps in CASES}.values())
 def test_started_never_restarts_a_running_process(facts: ServiceFacts) -> None:
-    verbs = {step.do for step in plan(DESIRED, facts, "started")}
+    verbs = {step.kind for step in plan(DESIRED, facts, "started")}
     assert not facts.service.up or "restart" not in verbs
 
 
 def test_force_only_affects_the_state_restarted() -> None:
     assert plan(DESIRED, CONVERGED, "started", force=True) == ()
-    assert [s.do for s in plan(DESIRED, CONVERGED, "restarted", force=True)] == ["age", "restart", "ready", "settle"]
+    assert [s.kind for s in plan(DESIRED, CONVERGED, "restarted", force=True)] == ["age", "restart", "ready", "settle"]
 
 
 @pytest.mark.parametrize(
@@ -103,15 +103,15 @@ def test_an_outdated_or_distrusted_process_is_stale(facts: ServiceFacts, expecte
 
 def test_the_sysusers_file_is_written_first() -> None:
     host_state = ServiceFacts(outside=(Damage("/etc/tmpfiles.d/tiny.conf", "missing"), Damage("/etc/sysusers.d/tiny.conf", "missing")))
-    written = [step.arg for step in plan(DESIRED, host_state, "started") if step.do == "outside"]
+    written = [step.arg for step in plan(DESIRED, host_state, "started") if step.kind == "outside"]
     assert written == ["/etc/sysusers.d/tiny.conf", "/etc/tmpfiles.d/tiny.conf"]
 
 
 def test_generations_in_use_are_never_pruned() -> None:
     spare = tuple("%012x" % n for n in range(5))
     host_state = replace(STAGED, generations=(*spare, OLD, "p" * 12, NEW), previous="p" * 12, links=("/etc/x",))
-    assert [s.arg for s in plan(DESIRED, host_state, "started", keep=0) if s.do == "prune"] == list(spare)
-    assert [s.arg for s in plan(DESIRED, host_state, "started", keep=3) if s.do == "prune"] == list(spare[:2])
+    assert [s.arg for s in plan(DESIRED, host_state, "started", keep=0) if s.kind == "prune"] == list(spare)
+    assert [s.arg for s in plan(DESIRED, host_state, "started", keep=3) if s.kind == "prune"] == list(spare[:2])
 
 
 def test_a_run_with_nothing_to_do_does_not_prune() -> None:

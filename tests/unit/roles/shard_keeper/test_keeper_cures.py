@@ -35,7 +35,7 @@ def test_a_hung_leader_hands_over_and_is_killed(world, keeper, fail, reason, sec
     assert (world.moves, world.revoked) == ([MOVE], [LEASE])
     wait_for(lambda: world.cures[0].seconds)
     [cure] = world.cures
-    assert cure.member == "name-meta1" and reason in cure.why and cure.why in keeper.log and seconds <= cure.seconds < 60
+    assert cure.member == "name-meta1" and reason in cure.reason and cure.reason in keeper.log and seconds <= cure.seconds < 60
     assert cures.count_recent([key for key in world.kv if "/cures/" in key], cure.member, 120) == 1
     assert (keeper.metrics['cures_total{result="done"}'], keeper.metrics["hung"]) == (1, 0) and not keeper.kill_file.exists()
 
@@ -142,7 +142,7 @@ def test_a_hung_leader_is_killed_even_if_the_move_fails(world, keeper):
     world.move_answers = [MOVE_REFUSED]
     outcome = keeper.cure()
     assert not outcome.failure and "HTTP 500" in outcome.remark and keeper.kill_file.exists()
-    assert [(cure.member, cure.why, cure.seconds) for cure in world.cures] == [("name-meta1", "it hangs", 0)]
+    assert [(cure.member, cure.reason, cure.seconds) for cure in world.cures] == [("name-meta1", "it hangs", 0)]
 
 
 @single_member

@@ -45,35 +45,35 @@ def poll_with_db1_silent(keeper: Any, seconds: float, start: float = START, **ch
 
 def test_a_node_silent_beyond_the_threshold_causes_a_move() -> None:
     keeper = new_keeper()
-    assert poll_with_db1_silent(keeper, 2.0).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 2.0).action == service.WATCH
     decision = poll(keeper, START + 2.5, silent=("db1",))
-    assert (decision.do, decision.target) == (service.MOVE, "m2")
-    assert decision.about == "silent db1" and "connection refused" in decision.why
+    assert (decision.action, decision.target) == (service.MOVE, "m2")
+    assert decision.identity == "silent db1" and "connection refused" in decision.reason
 
 
 def test_an_answer_resets_the_silence() -> None:
     keeper = new_keeper()
     poll_with_db1_silent(keeper, 2.0)
     poll(keeper, START + 2.5)
-    assert poll_with_db1_silent(keeper, 2.0, START + 2.5).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 2.0, START + 2.5).action == service.WATCH
 
 
 def test_a_silent_node_without_shards_causes_no_move() -> None:
     keeper = new_keeper()
     view = {shard: names for shard, names in spread().items() if "db1" not in names}
-    assert poll_with_db1_silent(keeper, 10, view=view).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 10, view=view).action == service.WATCH
 
 
 def test_an_unknown_node_in_the_shard_map_is_reported() -> None:
     decision = poll(new_keeper(), START + 1, view={**spread(), 7: ("192.0.2.99:8831",)})
-    assert decision.do == service.WATCH and "192.0.2.99:8831" in decision.why
+    assert decision.action == service.WATCH and "192.0.2.99:8831" in decision.reason
 
 
 def test_a_poll_without_a_result_does_not_count_as_silence() -> None:
     """Otherwise a hanging resolver on the keeper's host makes all nodes look silent."""
     keeper = new_keeper()
     keeper.own(own(START + 60))
-    assert keeper.step(START + 60).do == service.WATCH and keeper.silence("db1", START + 60) == 0
+    assert keeper.step(START + 60).action == service.WATCH and keeper.silence("db1", START + 60) == 0
 
 
 def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
@@ -82,7 +82,7 @@ def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
     for number in range(10):
         poll(keeper, START + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
     decision = poll_with_db1_silent(keeper, 60, START + 5, term=2)
-    assert decision.do == service.WATCH and decision.about == "safe db1"
+    assert decision.action == service.WATCH and decision.identity == "safe db1"
 
 
 def test_a_safe_node_is_protected_again_after_it_answers() -> None:
@@ -91,7 +91,7 @@ def test_a_safe_node_is_protected_again_after_it_answers() -> None:
         poll(keeper, START + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
     poll_with_db1_silent(keeper, 20, START + 5, term=2)
     poll(keeper, START + 26, term=2)
-    assert poll_with_db1_silent(keeper, 2.5, START + 26, term=2).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5, START + 26, term=2).action == service.MOVE
 
 
 def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
@@ -100,15 +100,15 @@ def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
     for number in range(1, 8):
         keeper.own(None, "nothing within 2 s")
         keeper.failed("db1", START + number * 0.5, "connection refused")
-        assert keeper.step(START + number * 0.5).do == service.IDLE
-    assert poll(keeper, START + 4, silent=("db1",)).do == service.MOVE
+        assert keeper.step(START + number * 0.5).action == service.IDLE
+    assert poll(keeper, START + 4, silent=("db1",)).action == service.MOVE
 
 
 def test_a_new_term_of_a_single_member_is_a_new_leadership() -> None:
     """A restarted single member has forgotten all nodes, so the leader's name can't identify a leadership."""
     keeper = new_keeper(others=())
     poll_with_db1_silent(keeper, 1.0, others=())
-    assert poll_with_db1_silent(keeper, 10, START + 1, others=(), term=3).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 10, START + 1, others=(), term=3).action == service.WATCH
 
 
 def test_an_immediately_reelected_leader_can_still_expire_nodes() -> None:
@@ -116,7 +116,7 @@ def test_an_immediately_reelected_leader_can_still_expire_nodes() -> None:
     keeper = new_keeper()
     poll_with_db1_silent(keeper, 1.0)
     poll(keeper, START + 1.5, silent=("db1",), etcd_leader=0)
-    assert poll_with_db1_silent(keeper, 5.5, START + 1.5, term=3).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 5.5, START + 1.5, term=3).action == service.MOVE
 
 
 def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes() -> None:
@@ -124,7 +124,7 @@ def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes() -> None:
     keeper = new_keeper()
     poll_with_db1_silent(keeper, 1.0)
     poll(keeper, START + 1.5, silent=("db1",), etcd_leader=2, term=3)
-    assert poll_with_db1_silent(keeper, 30, START + 1.5, term=4).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 30, START + 1.5, term=4).action == service.WATCH
 
 
 IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
@@ -142,13 +142,13 @@ def test_the_keeper_is_idle_and_reports_the_reason(changes: dict[str, Any], topi
     """A move during a repair could start the dynamic scheduler, and a move must not be requested from a follower."""
     keeper = new_keeper()
     decision = poll_with_db1_silent(keeper, 5, **changes)
-    assert decision.do == service.IDLE and decision.about == topic
+    assert decision.action == service.IDLE and decision.identity == topic
 
 
 def test_the_keeper_of_a_follower_stands_by() -> None:
     """Two keepers must not act at the same time."""
     decision = poll_with_db1_silent(new_keeper(), 5, etcd_leader=2, leader_url="http://192.0.2.12:2379")
-    assert decision.do == service.STANDBY
+    assert decision.action == service.STANDBY
 
 
 def test_the_keeper_is_idle_if_its_members_state_is_stale() -> None:
@@ -157,7 +157,7 @@ def test_the_keeper_is_idle_if_its_members_state_is_stale() -> None:
     for number in range(1, 10):
         keeper.failed("db1", START + number, "connection refused")
         decision = keeper.step(START + number)
-    assert decision.do == service.IDLE and decision.about == "own"
+    assert decision.action == service.IDLE and decision.identity == "own"
 
 
 UNSUITABLE_MEMBERS: list[tuple[str, Callable[[str, float], Any]]] = [
@@ -180,10 +180,10 @@ def test_an_unsuitable_member_is_not_chosen_as_successor(member_state: Callable[
     keeper.other("m2", member_state("m2", at))
     keeper.other("m3", member_state("m3", at))
     decision = keeper.step(at)
-    assert decision.do == service.IDLE and decision.about == "no target silent db1"
+    assert decision.action == service.IDLE and decision.identity == "no target silent db1"
     keeper.other("m3", other("m3", at))
     decision = keeper.step(at + 0.1)
-    assert (decision.do, decision.target) == (service.MOVE, "m3")
+    assert (decision.action, decision.target) == (service.MOVE, "m3")
 
 
 def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
@@ -207,7 +207,7 @@ def test_a_failed_move_is_retried_with_another_member_and_backoff() -> None:
     for number in range(60):
         at = START + 2.5 + number * 0.5
         decision = poll(keeper, at, silent=("db1",))
-        if decision.do == service.MOVE:
+        if decision.action == service.MOVE:
             attempts.append((at - START - 2.5, decision.target))
             keeper.done(at, "timed out")
     assert [target for _at, target in attempts][:4] == ["m2", "m3", "m2", "m3"]
@@ -221,8 +221,8 @@ def test_a_move_without_effect_is_repeated() -> None:
     keeper = new_keeper()
     poll_with_db1_silent(keeper, 2.5)
     keeper.done(START + 2.5, "")
-    assert poll(keeper, START + 3, silent=("db1",)).do == service.WATCH
-    assert poll_with_db1_silent(keeper, 1.5, START + 3).do == service.MOVE
+    assert poll(keeper, START + 3, silent=("db1",)).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 1.5, START + 3).action == service.MOVE
 
 
 def test_a_leadership_lasts_at_least_5_seconds() -> None:
@@ -230,18 +230,18 @@ def test_a_leadership_lasts_at_least_5_seconds() -> None:
     keeper = service.Keeper(settings(), START - 60)
     poll(keeper, START, etcd_leader=2, term=1)
     poll(keeper, START + 0.5, term=2)
-    assert poll_with_db1_silent(keeper, 4.5, START + 0.5, term=2).do == service.WATCH
-    assert poll(keeper, START + 5.5, silent=("db1",), term=2).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 4.5, START + 0.5, term=2).action == service.WATCH
+    assert poll(keeper, START + 5.5, silent=("db1",), term=2).action == service.MOVE
 
 
 def test_the_silence_threshold_is_higher_only_while_the_lock_is_held() -> None:
     """A planned restart must not cause a move, and the lock of a dead controller must not cost shards."""
     keeper = new_keeper()
-    assert poll_with_db1_silent(keeper, 5.5, locked=True).do == service.WATCH
-    assert poll(keeper, START + 6, silent=("db1",), locked=True).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 5.5, locked=True).action == service.WATCH
+    assert poll(keeper, START + 6, silent=("db1",), locked=True).action == service.MOVE
     keeper = new_keeper()
-    assert poll_with_db1_silent(keeper, 4, locked=True).do == service.WATCH
-    assert poll(keeper, START + 4.5, silent=("db1",), locked=False).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 4, locked=True).action == service.WATCH
+    assert poll(keeper, START + 4.5, silent=("db1",), locked=False).action == service.MOVE
 
 
 def test_time_in_suspension_does_not_count_as_silence() -> None:
@@ -251,9 +251,9 @@ def test_time_in_suspension_does_not_count_as_silence() -> None:
     keeper.failed("db1", later, "nothing within 1 s")
     keeper.own(own(later))
     keeper.other("m2", other("m2", later))
-    assert keeper.step(later).do == service.WATCH
-    assert poll(keeper, later + 0.5).do == service.WATCH
-    assert poll_with_db1_silent(keeper, 2.5, later + 0.5).do == service.MOVE
+    assert keeper.step(later).action == service.WATCH
+    assert poll(keeper, later + 0.5).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 2.5, later + 0.5).action == service.MOVE
 
 
 def test_a_slow_action_is_not_mistaken_for_suspension() -> None:
@@ -261,29 +261,29 @@ def test_a_slow_action_is_not_mistaken_for_suspension() -> None:
     keeper = new_keeper()
     poll_with_db1_silent(keeper, 2.5)
     keeper.done(START + 5.5, "timed out")
-    assert poll(keeper, START + 6, silent=("db1",)).do == service.MOVE
+    assert poll(keeper, START + 6, silent=("db1",)).action == service.MOVE
     assert keeper.silence("db1", START + 6) == 6
 
 
 def test_a_single_member_is_restarted_but_not_again_during_the_restart() -> None:
     keeper = new_keeper(others=())
-    assert poll_with_db1_silent(keeper, 5.5, others=()).do == service.WATCH
-    assert poll(keeper, START + 6, others=(), silent=("db1",)).do == service.RESTART
+    assert poll_with_db1_silent(keeper, 5.5, others=()).action == service.WATCH
+    assert poll(keeper, START + 6, others=(), silent=("db1",)).action == service.RESTART
     keeper.done(START + 6, "")
-    assert poll_with_db1_silent(keeper, 4.5, START + 6, others=()).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 4.5, START + 6, others=()).action == service.WATCH
     assert keeper.counts["restart_done"] == 1
 
 
 def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes() -> None:
     """A flapping node must not cause an election each time. A node that was back only briefly gets no extra time."""
     keeper = new_keeper()
-    assert poll_with_db1_silent(keeper, 2.5).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5).action == service.MOVE
     for start, gets_more_time in ((START + 10, True), (START + 30, True), (START + 700, False)):
         for number in range(15):
-            assert poll(keeper, start + number * 0.5).do == service.WATCH
-        assert poll_with_db1_silent(keeper, 2.5, start + 7).do == (service.WATCH if gets_more_time else service.MOVE)
+            assert poll(keeper, start + number * 0.5).action == service.WATCH
+        assert poll_with_db1_silent(keeper, 2.5, start + 7).action == (service.WATCH if gets_more_time else service.MOVE)
     poll(keeper, START + 710)
-    assert poll_with_db1_silent(keeper, 2.5, START + 710).do == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5, START + 710).action == service.MOVE
 
 
 def new_dynamic_keeper(now: float = START) -> Any:
@@ -295,14 +295,14 @@ def map_without(*shards: int) -> dict[str, Any]:
 
 
 def poll_actions(keeper: Any, seconds: float, start: float, **changes: Any) -> list[str]:
-    return [poll(keeper, start + number * 0.5, **changes).do for number in range(1, round(seconds / 0.5) + 1)]
+    return [poll(keeper, start + number * 0.5, **changes).action for number in range(1, round(seconds / 0.5) + 1)]
 
 
 def test_a_silent_node_causes_no_move_in_a_dynamic_cluster() -> None:
     """The scheduler handles the failover."""
     keeper = new_dynamic_keeper()
     poll(keeper, START + 0.5, **map_without())
-    assert poll_with_db1_silent(keeper, 30, START + 1, **map_without()).do == service.WATCH
+    assert poll_with_db1_silent(keeper, 30, START + 1, **map_without()).action == service.WATCH
 
 
 def test_served_shards_missing_from_the_map_cause_a_delayed_move() -> None:
@@ -311,7 +311,7 @@ def test_served_shards_missing_from_the_map_cause_a_delayed_move() -> None:
     poll(keeper, START + 0.5, **map_without())
     actions = poll_actions(keeper, 12, START + 0.5, **map_without(0, 3))
     assert actions.index(service.MOVE) == 20 and set(actions[:20]) == {service.WATCH}
-    assert keeper.decision.about == "missing %s" % [("db1", 0), ("db1", 3)]
+    assert keeper.decision.identity == "missing %s" % [("db1", 0), ("db1", 3)]
 
 
 def test_short_gaps_in_the_shard_map_do_not_add_up() -> None:

@@ -10,17 +10,17 @@ from tests.unit.roles.shard_keeper.leader_polls import CURE_RECORD, KEY2, M2_URL
 
 def test_a_leader_that_misses_two_polls_is_cured() -> None:
     watch = new_watch()
-    assert poll(watch, 8.5, hangs=True).do == leader_watch.NOTHING
+    assert poll(watch, 8.5, hangs=True).action == leader_watch.NOTHING
     order = poll(watch, 10, hangs=True)
-    assert (order.do, order.target) == (leader_watch.CURE, "m2") and "1.5 s" in order.why
+    assert (order.action, order.target) == (leader_watch.CURE, "m2") and "1.5 s" in order.reason
 
 
 def test_an_answer_resets_the_count_of_missed_polls() -> None:
     """A slow leader must not be killed, so only two consecutive missed polls count as a hang."""
     watch = new_watch()
     for at in range(10, 60, 3):
-        assert poll(watch, at, hangs=True).do == leader_watch.NOTHING
-        assert poll(watch, at + 1.5).do == leader_watch.NOTHING
+        assert poll(watch, at, hangs=True).action == leader_watch.NOTHING
+        assert poll(watch, at + 1.5).action == leader_watch.NOTHING
 
 
 def test_a_leader_on_an_overloaded_machine_gets_time_to_load() -> None:
@@ -28,28 +28,28 @@ def test_a_leader_on_an_overloaded_machine_gets_time_to_load() -> None:
     watch = new_watch()
     # A latency of 0.06 s allows 6 s. The allowance shrinks with the latency.
     latency = [0.06, 0.06, 0.06, 0.001, 0.001, 0.001]
-    actions = [poll(watch, 10 + 1.5 * number, hangs=True, latency=seconds).do for number, seconds in enumerate(latency)]
+    actions = [poll(watch, 10 + 1.5 * number, hangs=True, latency=seconds).action for number, seconds in enumerate(latency)]
     assert actions == [leader_watch.NOTHING] * 4 + [leader_watch.CURE] * 2
     poll(watch, 30)
-    assert poll_hung(watch, 40, latency=0.002).do == leader_watch.CURE
+    assert poll_hung(watch, 40, latency=0.002).action == leader_watch.CURE
     # The allowance is at most 15 s, whatever the latency.
     watch = new_watch()
-    assert [poll(watch, at, hangs=True, latency=0.9).do for at in range(10, 26, 3)] == [leader_watch.NOTHING] * 5 + [leader_watch.CURE]
+    assert [poll(watch, at, hangs=True, latency=0.9).action for at in range(10, 26, 3)] == [leader_watch.NOTHING] * 5 + [leader_watch.CURE]
     watch = new_watch()
-    unreported_actions = [poll(watch, 10 + number, leader_url="", key=None, latency=0.05).do for number in range(17)]
+    unreported_actions = [poll(watch, 10 + number, leader_url="", key=None, latency=0.05).action for number in range(17)]
     assert unreported_actions == [leader_watch.NOTHING] * 16 + [leader_watch.CURE]
 
 
 def test_a_leader_whose_shard_map_stays_behind_etcd_is_cured() -> None:
     """Such a leader can't open or move any shard. A leader that is only behind briefly, during a write, must not be killed."""
     watch = new_watch()
-    actions = [poll(watch, 10 + 0.5 * number, behind=1).do for number in range(12)]
+    actions = [poll(watch, 10 + 0.5 * number, behind=1).action for number in range(12)]
     assert actions == [leader_watch.NOTHING] * 11 + [leader_watch.CURE]
     order = poll(watch, 16, behind=2)
-    assert (order.do, order.target) == (leader_watch.CURE, "m2") and "shard map" in order.why
+    assert (order.action, order.target) == (leader_watch.CURE, "m2") and "shard map" in order.reason
     watch = new_watch()
     for number in range(40):
-        assert poll(watch, 10 + number, behind=number % 4).do == leader_watch.NOTHING
+        assert poll(watch, 10 + number, behind=number % 4).action == leader_watch.NOTHING
 
 
 def test_an_unreachable_member_is_not_hung() -> None:
@@ -57,7 +57,7 @@ def test_an_unreachable_member_is_not_hung() -> None:
     watch = new_watch()
     for at in range(10, 60):
         watch.observe(None, gone=at % 2 == 0)
-        assert watch.step(START + at, ("m2",)).do == leader_watch.NOTHING
+        assert watch.step(START + at, ("m2",)).action == leader_watch.NOTHING
 
 
 def test_a_failed_poll_neither_confirms_nor_ends_a_hang() -> None:
@@ -65,47 +65,47 @@ def test_a_failed_poll_neither_confirms_nor_ends_a_hang() -> None:
     watch = new_watch()
     poll(watch, 10, hangs=True)
     watch.observe(None)
-    assert watch.step(START + 12, ("m2",)).do == leader_watch.NOTHING
-    assert poll(watch, 13, hangs=True).do == leader_watch.CURE
+    assert watch.step(START + 12, ("m2",)).action == leader_watch.NOTHING
+    assert poll(watch, 13, hangs=True).action == leader_watch.CURE
 
 
 def test_distant_observations_are_not_combined() -> None:
     """An observation from before the host was suspended must not count."""
     watch = new_watch()
     poll(watch, 10, hangs=True)
-    assert poll(watch, 31, hangs=True).do == leader_watch.NOTHING
+    assert poll(watch, 31, hangs=True).action == leader_watch.NOTHING
     watch.observe(None, gone=True)
-    assert poll(watch, 37, hangs=True, key=None).do == leader_watch.NOTHING
+    assert poll(watch, 37, hangs=True, key=None).action == leader_watch.NOTHING
 
 
 def test_a_hung_former_leader_is_killed_without_a_move() -> None:
     """A former leader that still reports itself as leader breaks every proxy that uses it. It has no leadership to move."""
     order = poll_hung(new_watch(), etcd_leader=2, key=None)
-    assert (order.do, order.target) == (leader_watch.CURE, "")
+    assert (order.action, order.target) == (leader_watch.CURE, "")
 
 
 def test_a_follower_is_never_cured() -> None:
     """A member that forwards to a hung leader looks just as dead, but must not be killed."""
     watch = new_watch()
     for at in range(10, 60):
-        assert poll(watch, at, etcd_leader=2, leader_url=M2_URL, hangs=True, key=None).do == leader_watch.NOTHING
+        assert poll(watch, at, etcd_leader=2, leader_url=M2_URL, hangs=True, key=None).action == leader_watch.NOTHING
 
 
 def test_a_member_is_not_killed_right_after_its_start() -> None:
     watch = new_watch()
     poll(watch, 8, hangs=True, key=None)
     watch.observe(None, gone=True)
-    assert poll(watch, 9.5, hangs=True).do == poll(watch, 11, hangs=True).do == poll(watch, 12.4, hangs=True).do == leader_watch.NOTHING
+    assert poll(watch, 9.5, hangs=True).action == poll(watch, 11, hangs=True).action == poll(watch, 12.4, hangs=True).action == leader_watch.NOTHING
     order = poll(watch, 12.6, hangs=True)
     # Counted from the restart, because the earlier hang was in another process.
-    assert order.do == leader_watch.CURE and "for 3.1 s" in order.why
+    assert order.action == leader_watch.CURE and "for 3.1 s" in order.reason
 
 
 def test_a_hung_member_is_killed_even_without_a_successor() -> None:
     watch = new_watch(others=())
     poll(watch, 8.5, hangs=True)
     order = poll(watch, 10, successors=(), hangs=True)
-    assert (order.do, order.target) == (leader_watch.CURE, "")
+    assert (order.action, order.target) == (leader_watch.CURE, "")
 
 
 def test_the_watch_pauses_after_a_cure() -> None:
@@ -113,8 +113,8 @@ def test_the_watch_pauses_after_a_cure() -> None:
     watch = new_watch()
     order = poll_hung(watch)
     watch.done(order, START + 10, "", record=CURE_RECORD)
-    assert [poll(watch, at, hangs=True).do for at in (10.5, 12, 14.9)] == [leader_watch.NOTHING] * 3
-    assert poll(watch, 15.1, hangs=True).do == leader_watch.CURE
+    assert [poll(watch, at, hangs=True).action for at in (10.5, 12, 14.9)] == [leader_watch.NOTHING] * 3
+    assert poll(watch, 15.1, hangs=True).action == leader_watch.CURE
     assert watch.counts["cure_done"] == 1
 
 
@@ -122,7 +122,7 @@ def test_a_failed_cure_is_retried_at_once() -> None:
     """Otherwise a slow disk, on which the cure can't be recorded, costs the cluster ten seconds."""
     watch = new_watch()
     watch.done(poll_hung(watch), START + 10, "nothing within 1 s")
-    assert poll(watch, 10.6, hangs=True).do == leader_watch.CURE
+    assert poll(watch, 10.6, hangs=True).action == leader_watch.CURE
     assert watch.counts["cure_failed"] == 1
 
 
@@ -133,24 +133,24 @@ def test_a_member_that_needs_an_operator_is_polled_less_often() -> None:
     assert (watch.state(START + 10), watch.interval(START + 10)) == (leader_watch.LEFT, leader_watch.PATIENCE)
     assert "cured too often" in watch.describe(START + 10) and watch.counts["cure_done"] == watch.counts["cure_failed"] == 0
     # A few seconds after the interval, because a poll and an attempt take time. The member was never healthy in between.
-    assert poll(watch, 14 + leader_watch.PATIENCE, hangs=True).do == leader_watch.CURE and watch.state(START + 14 + leader_watch.PATIENCE) == leader_watch.LEFT
-    assert poll(watch, 30).do == leader_watch.NOTHING and (watch.state(START + 30), watch.interval(START + 30)) == (leader_watch.WELL, 0.5)
+    assert poll(watch, 14 + leader_watch.PATIENCE, hangs=True).action == leader_watch.CURE and watch.state(START + 14 + leader_watch.PATIENCE) == leader_watch.LEFT
+    assert poll(watch, 30).action == leader_watch.NOTHING and (watch.state(START + 30), watch.interval(START + 30)) == (leader_watch.WELL, 0.5)
 
 
 def test_an_etcd_leader_that_horaemeta_does_not_report_is_cured() -> None:
     """A member that hung while stepping down must not keep etcd's leadership. A normal election must not count as such a hang."""
     for reported in ("", M2_URL):
         watch = new_watch()
-        assert [poll(watch, at, leader_url=reported, key=None).do for at in (10, 12, 14, 16, 18, 20)] == [leader_watch.NOTHING] * 6
+        assert [poll(watch, at, leader_url=reported, key=None).action for at in (10, 12, 14, 16, 18, 20)] == [leader_watch.NOTHING] * 6
         order = poll(watch, 20.5, leader_url=reported, key=None)
-        assert order.do == leader_watch.CURE and "10.5 s" in order.why
+        assert order.action == leader_watch.CURE and "10.5 s" in order.reason
 
 
 def test_no_quorum_is_not_a_hang() -> None:
     """A member that waits for the others to return must not be killed, because it couldn't come back."""
     watch = new_watch()
     for at in range(10, 60):
-        assert poll(watch, at, leader_url="", healthy=False, key=None).do == leader_watch.NOTHING
+        assert poll(watch, at, leader_url="", healthy=False, key=None).action == leader_watch.NOTHING
 
 
 def poll_cut_off(watch: Any, at: float, **changes: Any) -> Any:
@@ -162,33 +162,33 @@ def test_a_leader_that_is_cut_off_is_killed() -> None:
     """Otherwise its inspector forgets the nodes that only reach the other members, and stores that when its etcd is back."""
     watch = new_watch()
     poll(watch, 9)
-    assert [poll_cut_off(watch, at).do for at in (10, 11, 12.9)] == [leader_watch.NOTHING] * 3
+    assert [poll_cut_off(watch, at).action for at in (10, 11, 12.9)] == [leader_watch.NOTHING] * 3
     order = poll_cut_off(watch, 13)
-    assert (order.do, order.target) == (leader_watch.FENCE, "") and "3.0 s" in order.why
+    assert (order.action, order.target) == (leader_watch.FENCE, "") and "3.0 s" in order.reason
 
 
 def test_a_cut_off_leader_is_killed_even_if_etcd_recovers_first() -> None:
     """Such a member was observed to continue as leader for 2 s after etcd had a leader again."""
     watch = new_watch()
     poll_cut_off(watch, 10)
-    assert poll_cut_off(watch, 12, etcd_leader=2).do == leader_watch.NOTHING
-    assert poll_cut_off(watch, 13, etcd_leader=2).do == leader_watch.FENCE
+    assert poll_cut_off(watch, 12, etcd_leader=2).action == leader_watch.NOTHING
+    assert poll_cut_off(watch, 13, etcd_leader=2).action == leader_watch.FENCE
 
 
 def test_a_move_or_short_quorum_loss_causes_no_kill() -> None:
     watch = new_watch()
     # A planned move: the member reports itself as leader for a moment after it has handed over.
     for at in range(10, 20):
-        assert poll(watch, at, etcd_leader=2, key=KEY2).do == leader_watch.NOTHING
+        assert poll(watch, at, etcd_leader=2, key=KEY2).action == leader_watch.NOTHING
     # Its etcd leads again.
     poll_cut_off(watch, 30)
     poll_cut_off(watch, 32)
-    assert poll(watch, 32.5).do == leader_watch.NOTHING
-    assert poll_cut_off(watch, 33).do == leader_watch.NOTHING
+    assert poll(watch, 32.5).action == leader_watch.NOTHING
+    assert poll_cut_off(watch, 33).action == leader_watch.NOTHING
     # The member reports another leader, or none.
     poll_cut_off(watch, 35.5)
-    assert poll_cut_off(watch, 36.2, leader_url=M2_URL).do == leader_watch.NOTHING
-    assert poll_cut_off(watch, 40, leader_url="").do == leader_watch.NOTHING
+    assert poll_cut_off(watch, 36.2, leader_url=M2_URL).action == leader_watch.NOTHING
+    assert poll_cut_off(watch, 40, leader_url="").action == leader_watch.NOTHING
 
 
 def test_a_cut_off_leader_is_killed_only_once() -> None:
@@ -197,16 +197,16 @@ def test_a_cut_off_leader_is_killed_only_once() -> None:
     poll_cut_off(watch, 10)
     order = poll_cut_off(watch, 13)
     watch.done(order, START + 13, "no right to write")
-    assert poll_cut_off(watch, 13.1).do == leader_watch.NOTHING
+    assert poll_cut_off(watch, 13.1).action == leader_watch.NOTHING
     second_order = poll_cut_off(watch, 14)
-    assert second_order.do == leader_watch.FENCE
+    assert second_order.action == leader_watch.FENCE
     watch.done(second_order, START + 14, "")
-    assert poll_cut_off(watch, 15).do == leader_watch.NOTHING
+    assert poll_cut_off(watch, 15).action == leader_watch.NOTHING
     watch.observe(None, gone=True)
-    assert poll_cut_off(watch, 16).do == leader_watch.NOTHING
+    assert poll_cut_off(watch, 16).action == leader_watch.NOTHING
     assert (watch.counts["fence_failed"], watch.counts["fence_done"]) == (1, 1)
 
 
 def test_a_single_member_is_never_cut_off() -> None:
     watch = new_watch(others=())
-    assert [poll_cut_off(watch, at).do for at in range(10, 20)] == [leader_watch.NOTHING] * 10
+    assert [poll_cut_off(watch, at).action for at in range(10, 20)] == [leader_watch.NOTHING] * 10

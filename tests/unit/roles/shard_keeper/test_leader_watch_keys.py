@@ -13,9 +13,9 @@ from tests.unit.roles.shard_keeper.leader_polls import KEY2, M2_URL, START, new_
 def test_a_stale_leader_key_is_revoked_at_the_second_poll() -> None:
     """Members must not wait for the lease of a dead leader. The first poll leaves time for a planned move, in which the old leader deletes the key."""
     watch = new_watch()
-    assert poll(watch, 10, leader_url=M2_URL, key=KEY2).do == leader_watch.NOTHING
+    assert poll(watch, 10, leader_url=M2_URL, key=KEY2).action == leader_watch.NOTHING
     order = poll(watch, 10.5, leader_url=M2_URL, key=KEY2)
-    assert (order.do, order.lease) == (leader_watch.REVOKE, 72)
+    assert (order.action, order.lease) == (leader_watch.REVOKE, 72)
 
 
 @pytest.mark.parametrize(
@@ -27,7 +27,7 @@ def test_a_revoke_needs_two_polls_with_the_same_key_and_term(second_poll: dict[s
     """An observation from one election must not be used in the next."""
     watch = new_watch()
     poll(watch, 10, leader_url=M2_URL, key=KEY2)
-    assert poll(watch, 10.5, **{"leader_url": M2_URL, "key": KEY2, **second_poll}).do == leader_watch.NOTHING
+    assert poll(watch, 10.5, **{"leader_url": M2_URL, "key": KEY2, **second_poll}).action == leader_watch.NOTHING
 
 
 @pytest.mark.parametrize("changes", [{"etcd_leader": 2}, {"healthy": False}], ids=["doesn't lead", "no quorum"])
@@ -35,16 +35,16 @@ def test_only_a_healthy_etcd_leader_revokes_a_key(changes: dict[str, Any]) -> No
     """Two keepers must not both act, and a keeper must not act on what it observed before it was cut off."""
     watch = new_watch()
     for at in range(10, 30):
-        assert poll(watch, at, leader_url=M2_URL, key=KEY2, **changes).do == leader_watch.NOTHING
+        assert poll(watch, at, leader_url=M2_URL, key=KEY2, **changes).action == leader_watch.NOTHING
 
 
 def test_a_members_key_from_before_its_restart_is_revoked() -> None:
     """Otherwise a member that was killed and leads again waits for the lease of its previous process."""
     watch = new_watch()
-    assert poll(watch, 10).do == leader_watch.NOTHING
+    assert poll(watch, 10).action == leader_watch.NOTHING
     watch.observe(None, gone=True)
-    assert poll(watch, 13).do == leader_watch.REVOKE
-    assert poll(watch, 13.5, key=decisions.LeaderKey(1, 88)).do == leader_watch.NOTHING
+    assert poll(watch, 13).action == leader_watch.REVOKE
+    assert poll(watch, 13.5, key=decisions.LeaderKey(1, 88)).action == leader_watch.NOTHING
 
 
 def test_a_member_that_did_not_answer_keeps_its_key() -> None:
@@ -52,14 +52,14 @@ def test_a_member_that_did_not_answer_keeps_its_key() -> None:
     watch = new_watch()
     poll(watch, 10)
     watch.observe(None)
-    assert poll(watch, 13).do == leader_watch.NOTHING
+    assert poll(watch, 13).action == leader_watch.NOTHING
 
 
 def test_a_leader_waiting_for_a_stale_key_is_not_killed() -> None:
     watch = new_watch()
     for at in range(10, 40):
         order = poll(watch, at, leader_url=M2_URL, key=KEY2)
-        assert order.do != leader_watch.CURE
-        if order.do == leader_watch.REVOKE:
+        assert order.action != leader_watch.CURE
+        if order.action == leader_watch.REVOKE:
             watch.done(order, START + at, "timed out")
     assert 5 <= watch.counts["revoke_failed"] <= 7

@@ -14,11 +14,11 @@ def test_the_duration_of_a_cure_is_recorded() -> None:
     watch = new_watch()
     watch.done(poll_hung(watch), START + 10.2, "", record=CURE_RECORD)
     watch.observe(None, gone=True)
-    assert watch.step(START + 11, ()).do == leader_watch.NOTHING
+    assert watch.step(START + 11, ()).action == leader_watch.NOTHING
     order = poll(watch, 14, etcd_leader=2, leader_url=M2_URL, key=None)
-    assert order.do == leader_watch.RECORD and watch.cured(START + 14) == ("key", cures.Cured("m1", "then", "why", 5.5))
+    assert order.action == leader_watch.RECORD and watch.cured(START + 14) == ("key", cures.Cured("m1", "then", "why", 5.5))
     watch.done(order, START + 14, "")
-    assert poll(watch, 15, etcd_leader=2, leader_url=M2_URL, key=None).do == leader_watch.NOTHING
+    assert poll(watch, 15, etcd_leader=2, leader_url=M2_URL, key=None).action == leader_watch.NOTHING
 
 
 CURE_HISTORIES = [

@@ -47,7 +47,7 @@ def test_every_action_meets_its_conditions(observations: list[tuple[float, Any]]
         gone_at = now if reported == "gone" else gone_at
         history.append((now, answer))
         order = watch.step(now, ("m2",))
-        if order.do == leader_watch.CURE:
+        if order.action == leader_watch.CURE:
             assert answer is not None and now - cured_at >= leader_watch.AGAIN and now - gone_at >= leader_watch.YOUNG
             last = [state for _at, state in history if state is not None][-2:]
             hangs = len(last) == 2 and all(state.leader_url == M1_URL and state.hangs for state in last) and last[1].at - last[0].at <= leader_watch.TOGETHER
@@ -56,7 +56,7 @@ def test_every_action_meets_its_conditions(observations: list[tuple[float, Any]]
             assert hangs or (unreported and now - history[0][0] > ELECTION)
             cured_at = now
             watch.done(order, now, "", record=CURE_RECORD)
-        elif order.do == leader_watch.REVOKE:
+        elif order.action == leader_watch.REVOKE:
             assert answer is not None and answer.etcd_leader == 1 and answer.healthy and answer.key.lease == order.lease
             if answer.key.member != 1:
                 before = history[-2][1] if len(history) > 1 else None
@@ -64,7 +64,7 @@ def test_every_action_meets_its_conditions(observations: list[tuple[float, Any]]
             else:
                 assert any(at == gone_at for at, _state in history)
             watch.done(order, now, "")
-        elif order.do == leader_watch.RECORD:
+        elif order.action == leader_watch.RECORD:
             watch.done(order, now, "")
 
 
@@ -159,17 +159,17 @@ class SimulatedCluster:
         watch.observe(state)
         successors = ["m%d" % o for o in (1, 2, 3) if o != n and o not in self.down_until and self.reported_leaders[o] != o]
         order = watch.step(self.now, successors)
-        if order.do == leader_watch.CURE:
+        if order.action == leader_watch.CURE:
             assert n in self.hung, "a member that doesn't hang was killed"
             if self.etcd_leader == n and order.target:
                 self.key = None
                 self.elect(int(order.target[1:]))
             self.kill(n)
-        if order.do == leader_watch.REVOKE and self.revokes and self.key is not None and self.key.lease == order.lease:
+        if order.action == leader_watch.REVOKE and self.revokes and self.key is not None and self.key.lease == order.lease:
             assert not self.has_working_leader, "the key of a working leader was revoked"
             self.key = None
-        if order.do != leader_watch.NOTHING:
-            watch.done(order, self.now, "", record=CURE_RECORD if order.do == leader_watch.CURE else None)
+        if order.action != leader_watch.NOTHING:
+            watch.done(order, self.now, "", record=CURE_RECORD if order.action == leader_watch.CURE else None)
         return 1.0 if hangs else 0.0
 
 
