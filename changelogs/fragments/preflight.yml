@@ -5,6 +5,7 @@ minor_changes:
   - role preflight - refuses values of a wrong type, unreadable inventory files, ignored variable files and missing hooks.
   - role preflight - refuses unsuitable directories, programs for another architecture or glibc, and changes that need move.yml.
   - role preflight - reports a mistake of many hosts as one finding.
+  - role preflight - suggests ``horaedb_settings.logger.level`` for an unknown variable such as ``horaedb_log_level``.
 bugfixes:
   - Numbers and booleans work in quotes and with ``-e``. A value with a space after ``-e`` is refused instead of being cut off.
   - role preflight - refuses log levels and other values with which the daemons don't start.

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import difflib
 import pathlib
+import re
 from collections.abc import Collection, Mapping, Sequence
 
 from ansible.inventory.manager import InventoryManager
@@ -17,6 +18,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed 
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, defaults
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.argument_specs import options
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs import INPUTS, RESULTS
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import keys
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import variable_of
 
 # Prefixes of the roles' options and the playbooks' inputs.
 PREFIXES = ("horaedb_", "horaemeta_", "horae_", "meta_proxy_", "shard_keeper_")
@@ -25,6 +28,8 @@ PREFIXES = ("horaedb_", "horaemeta_", "horae_", "meta_proxy_", "shard_keeper_")
 ALIKE = 0.85
 # Names with our prefix are refused anyway. From this similarity on, the message suggests the correct name.
 ALIKE_WITH_PREFIX = 0.6
+# The daemons have hundreds of keys, so a key is only suggested for a very similar name. `log_level` and `logger_level` have 0.92 with the prefix.
+ALIKE_KEY = 0.9
 # First letters of our names. Comparing names is slow, and a host has hundreds of variables from Ansible.
 FIRST = ("h", "m", "s")
 # Ansible's own variable for arguments that it can't parse.
@@ -78,12 +83,31 @@ def unknown_variable(names: Mapping[str, Collection[str]]) -> Faults:
                 hosts.setdefault(name, []).append(host)
     for name in sorted(hosts):
         reserved = next((prefix for prefix in PREFIXES if name.startswith(prefix)), None)
-        matches = difflib.get_close_matches(name.lower(), valid_names, 1, ALIKE_WITH_PREFIX if reserved else ALIKE)
+        matches = similar_keys(name) + difflib.get_close_matches(name.lower(), valid_names, 1, ALIKE_WITH_PREFIX if reserved else ALIKE)
         if reserved is None and not matches:
             continue
         advice = "Your own variables can't begin with %s." % reserved if reserved else "Otherwise rename it."
         change = "Did you mean %s? %s" % (matches[0], advice) if matches else advice
         yield hosts[name], "the variable %s has no effect." % name, change
+
+
+def similar_keys(name: str) -> list[str]:
+    """Return the place to set the configuration key that a name resembles: horaedb_settings.logger.level for horaedb_log_level.
+
+    The list is empty if no key is similar, or if a variable of this collection is more similar.
+    """
+    daemon = name.split("_")[0]
+    if daemon not in ("horaedb", "horaemeta"):
+        return []
+    schema = keys.load(daemon, keys.versions(daemon)[-1])
+    paths = {
+        "%s_%s" % (daemon, re.sub("[.-]", "_", path)): path.split(".")
+        for path, key in schema.paths.items()
+        if isinstance(key, keys.Key) and not key.unused and "[]" not in path
+    }
+    variables = known_variables()
+    matches = difflib.get_close_matches(name, [*paths, *variables], 1, ALIKE_KEY)
+    return [variable_of(daemon, paths[match], {})[0] for match in matches if match not in variables]
 
 
 @rule("inventory.cut-off")

@@ -35,6 +35,10 @@ def variable_findings(*names: str) -> list[tuple[str, str]]:
         ("horaedb_object_stores", "horaedb_object_store"),
         ("HORAEDB_HTTP_PORT", "horaedb_http_port"),
         ("Horaemeta_Address", "horaemeta_address"),
+        ("horaedb_log_level", "horaedb_settings.logger.level"),
+        ("horaemeta_log_level", "horaemeta_settings.log.level"),
+        ("horaedb_server_http_port", "horaedb_http_port"),
+        ("horaedb_log_dirs", "horaedb_log_dir"),
     ],
 )
 def test_a_misspelt_variable_gets_the_nearest_name_as_a_suggestion(name: str, suggestion: str | None) -> None:
