@@ -89,7 +89,7 @@ def _service(desired: Desired, host_state: ServiceFacts, kinds: Set[StepKind]) -
 
 
 def _waiting(generation: Optional[str]) -> str:
-    return ", %s staged\n" % generation if generation else "\n"
+    return "; the next restart uses %s\n" % generation if generation else "\n"
 
 
 def _entry(header: str, before: str, after: str) -> Dict[str, str]:

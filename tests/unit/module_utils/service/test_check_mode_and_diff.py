@@ -37,6 +37,14 @@ def test_the_diff_shows_changes_and_masks_secrets(host: FakeHost) -> None:
     assert "/opt/tiny/current/tiny.service" not in by_name, "the name of the generation alone is no difference"
 
 
+def test_the_diff_names_the_generation_for_the_next_restart(host: FakeHost) -> None:
+    running = converge(host, options("a = 1\n"))["generation"]
+    result = converge(host, options("a = 2\n"), with_diff=True)
+    service = result["diff"][-1]
+    assert running in service["before"] and running in service["after"]
+    assert result["generation"] in service["after"] and result["generation"] not in service["before"]
+
+
 def test_a_changed_secret_alone_appears_as_a_difference(host: FakeHost) -> None:
     converge(host, options('password = "canary1"\n'))
     entry = converge(host, options('password = "canary2"\n'), with_diff=True)["diff"][0]
