@@ -46,7 +46,10 @@ def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
     if document["snapshot"] and not any(finding["kind"] == "snapshot" for finding in document["findings"]):
         snapshot = TakenSnapshot(**document["snapshot"])
         text.append("last snapshot of the metadata: %s ago, on %s" % (snapshot.age(now), snapshot.host))
-    return text + (["query:  %s" % query(document["endpoint"], document.get("needs_login", False))] if document["endpoint"] else [])
+    # Without a leader, a data node can't look up the table.
+    if document["endpoint"] and document["leader"]:
+        text.append("query:  %s" % query(document["endpoint"], document.get("needs_login", False)))
+    return text
 
 
 def about(document: Mapping[str, Any]) -> str:

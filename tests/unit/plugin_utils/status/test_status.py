@@ -121,6 +121,12 @@ def test_a_healthy_cluster_shows_its_shards_and_has_no_findings(world: World) ->
     assert lines[-1].startswith("query:  curl ")
 
 
+def test_no_query_is_offered_without_a_leader(world: World) -> None:
+    report = dict(status(world), leader=None)
+    assert report["endpoint"]
+    assert not [line for line in table.lines(report, NOW) if "curl" in line]
+
+
 def test_the_status_works_when_every_host_is_unreachable(world: World) -> None:
     topology = world.topology
     world.stop()
