@@ -49,7 +49,12 @@ def preflight_report(hosts: Sequence[str], hostvars: Mapping[str, Any], survey: 
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_survey, open_ports, preflight_text
 
-    surveys = {host: host_survey.parse(output.output_of(hostvars[host][survey])) for host in hosts}
+    surveys = {}
+    for host in hosts:
+        try:
+            surveys[host] = host_survey.parse(output.output_of(hostvars[host][survey]))
+        except output.NoOutput as error:
+            raise AnsibleFilterError("%s: the check of clock, memory and disks didn't run: %s. %s" % (host, error, error.remedy)) from None
     results = plain(connections)
     unprotected = open_ports.findings_of_preflight(hosts, hostvars)
     findings = [asdict(finding) for finding in preflight_text.findings(surveys, results, unprotected)]
