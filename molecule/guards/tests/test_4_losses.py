@@ -36,8 +36,10 @@ def test_a_member_only_starts_with_its_own_data(site: Site, hosts: Hosts, cluste
     hosts["meta3"].check_output("systemctl stop horaemeta && mv /var/lib/horaemeta/etcd /var/lib/horaemeta/aside")
     try:
         emptied = site.run()
+    finally:
         hosts["meta3"].check_output("mv /var/lib/horaemeta/aside /var/lib/horaemeta/etcd")
-        change_identity(hosts["meta3"])
+    change_identity(hosts["meta3"])
+    try:
         swapped = site.run()
         started = hosts["meta3"].service("horaemeta").is_running
     finally:
