@@ -30,6 +30,8 @@ options:
       - Python version of the site's controller, for example V(3.11). Some wheels only work with one version.
       - The default is the version of this controller.
     type: str
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
 attributes:
   check_mode:
     description: Fetches and packs everything, but doesn't write O(dest).
@@ -39,10 +41,6 @@ attributes:
     support: none
   idempotent:
     description: An identical archive isn't written again.
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.daemon

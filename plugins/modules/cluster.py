@@ -20,6 +20,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   name:
     description: Name of the cluster.
@@ -46,15 +47,8 @@ attributes:
   check_mode:
     description: Reports the changes without making them.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: A second run changes nothing.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.cluster_info

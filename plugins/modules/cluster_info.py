@@ -17,6 +17,8 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 options:
   settle:
     description:
@@ -28,20 +30,6 @@ options:
     description: Number of recent operations to read from the journal in the cluster's etcd. If it isn't 0, RV(operation) is read as well.
     type: int
     default: 0
-attributes:
-  check_mode:
-    description: Works the same in check mode.
-    support: full
-  diff_mode:
-    description: It changes nothing.
-    support: none
-  idempotent:
-    description: It changes nothing.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
 seealso:
   - module: horaedb.cluster.topology_check
   - module: horaedb.cluster.cluster_ready

@@ -22,6 +22,7 @@ author:
 extends_documentation_fragment:
   - horaedb.cluster.cluster
   - horaedb.cluster.clock
+  - horaedb.cluster.attributes
 options:
   scope:
     description:
@@ -132,10 +133,6 @@ attributes:
   idempotent:
     description: Each test writes a row. Only a new assignment record is reported as a change.
     support: partial
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
 seealso:
   - module: horaedb.cluster.topology_check
   - module: horaedb.cluster.cluster_info

@@ -19,6 +19,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   looked:
     description:
@@ -37,15 +38,8 @@ attributes:
   check_mode:
     description: Works the same in check mode.
     support: full
-  diff_mode:
-    description: It changes nothing.
-    support: none
   idempotent:
     description: It changes nothing on a host.
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.cluster_info

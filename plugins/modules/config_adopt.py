@@ -44,22 +44,12 @@ options:
     description: Return secrets in clear text. Otherwise each is replaced by an expression, with a note about the vault variable to create.
     type: bool
     default: false
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 attributes:
   action:
     description: Runs on the controller, with one command on the host.
-    support: full
-  check_mode:
-    description: Works the same in check mode.
-    support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
-  idempotent:
-    description: It changes nothing.
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 notes:
   - Requires root on the host to read the environment and the files of another user's process.

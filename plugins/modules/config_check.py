@@ -50,22 +50,12 @@ options:
     description: Whether errors make the task fail. Warnings never do.
     type: bool
     default: true
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 attributes:
   action:
     description: Runs on the controller. One module on the host reads the file.
-    support: full
-  check_mode:
-    description: Works the same in check mode.
-    support: full
-  diff_mode:
-    description: There are no changes to show.
-    support: none
-  idempotent:
-    description: It changes nothing.
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 notes:
   - A controller with Python older than 3.11 needs the Python library tomli.

@@ -52,22 +52,12 @@ options:
     description: Seconds for the test if O(state) isn't set.
     type: float
     default: 10
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 attributes:
   action:
     description: Runs on the controller, with one command on the host.
-    support: full
-  check_mode:
-    description: Works the same in check mode.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
-  idempotent:
-    description: It changes nothing.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.host_check

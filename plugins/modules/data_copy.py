@@ -57,20 +57,15 @@ options:
     description: With O(state=held) and O(state=saved), allow an archive on the system disk or the data disk.
     type: bool
     default: false
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
 attributes:
   check_mode:
     description: Runs the checks, also while HoraeDB is running, and verifies the archive of a restore.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: Each execution saves, or restores, again.
     support: none
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
 seealso:
   - module: horaedb.cluster.node_downtime
   - module: horaedb.cluster.meta_snapshot

@@ -49,19 +49,14 @@ options:
     description: The daemon's install directory. A lock there prevents other runs from starting the daemon in the meantime.
     type: path
     required: true
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
 attributes:
   check_mode:
     description: Runs the checks, also while the daemon is running, and reports whether there is data to move.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: A completed copy isn't repeated.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.data_copy

@@ -17,6 +17,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   host:
     description: Inventory host of the member. With O(state=absent), the member's name, because it is no longer in the inventory.
@@ -40,15 +41,8 @@ attributes:
   check_mode:
     description: Runs the checks and changes nothing.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: A learner or a voting member isn't added again.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.meta_restore

@@ -19,6 +19,8 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.hosts
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 options:
   host:
     description:
@@ -33,19 +35,6 @@ options:
 attributes:
   action:
     description: Runs on the controller, with one command on the host.
-    support: full
-  check_mode:
-    description: Works the same in check mode.
-    support: full
-  diff_mode:
-    description: There are no changes to show.
-    support: none
-  idempotent:
-    description: It changes nothing.
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 notes:
   - Caches, traces and empty files don't count as data.

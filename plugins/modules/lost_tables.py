@@ -19,6 +19,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   host:
     description: Inventory host of the data node. It must be stopped, except with O(state=agreed), which runs on this host.
@@ -51,10 +52,6 @@ attributes:
     support: none
   idempotent:
     description: There is nothing left to forget the second time.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.data_copy

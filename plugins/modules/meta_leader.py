@@ -20,6 +20,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   state:
     description:
@@ -52,10 +53,6 @@ attributes:
     support: full
   idempotent:
     description: Nothing changes if the leadership is already in place, or if the member doesn't hang.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.cluster_info

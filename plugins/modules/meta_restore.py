@@ -18,6 +18,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   host:
     description: Inventory host of the member. The task must run on this host.
@@ -56,16 +57,9 @@ attributes:
   check_mode:
     description: Only O(state=listed) does anything.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: Each execution restores again.
     support: none
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
 seealso:
   - module: horaedb.cluster.meta_snapshot
   - module: horaedb.cluster.etcd_member

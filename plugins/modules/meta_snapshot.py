@@ -19,6 +19,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   host:
     description: Inventory host of the member. The task must run on this host.
@@ -36,16 +37,9 @@ attributes:
   check_mode:
     description: Reports a change without saving a snapshot.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: Each execution saves another snapshot.
     support: none
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
 seealso:
   - module: horaedb.cluster.cluster_info
 """

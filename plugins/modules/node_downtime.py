@@ -19,6 +19,7 @@ author:
 extends_documentation_fragment:
   - horaedb.cluster.cluster
   - horaedb.cluster.clock
+  - horaedb.cluster.attributes
 options:
   state:
     description:
@@ -50,10 +51,6 @@ attributes:
     support: full
   idempotent:
     description: An existing record keeps its start time.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.operation

@@ -21,6 +21,7 @@ author:
 extends_documentation_fragment:
   - horaedb.cluster.cluster
   - horaedb.cluster.clock
+  - horaedb.cluster.attributes
 options:
   state:
     description:
@@ -76,16 +77,9 @@ attributes:
   check_mode:
     description: Acquires no lock and reports no change. Warns if another operation has the lock.
     support: full
-  diff_mode:
-    description: It changes nothing.
-    support: none
   idempotent:
     description: Each step is an entry of the journal. To begin or to end twice is the same as once.
     support: partial
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
 seealso:
   - module: horaedb.cluster.topology_check
   - module: horaedb.cluster.cluster_ready

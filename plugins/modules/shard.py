@@ -19,6 +19,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   frozen:
     description: Freeze or unfreeze the scheduler. Freezing takes 10 seconds, because a newly elected leader would crash.
@@ -33,15 +34,8 @@ attributes:
   check_mode:
     description: Reports the changes without making them.
     support: full
-  diff_mode:
-    description: Shows no diff.
-    support: none
   idempotent:
     description: A second run changes nothing.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.cluster

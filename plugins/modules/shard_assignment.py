@@ -22,6 +22,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.cluster
+  - horaedb.cluster.attributes
 options:
   state:
     description:
@@ -68,10 +69,6 @@ attributes:
     support: full
   idempotent:
     description: Changes nothing if no shard is forgotten.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
     support: full
 seealso:
   - module: horaedb.cluster.shard_evidence

@@ -29,20 +29,9 @@ options:
     description: Data directories of local WALs.
     type: list
     elements: path
-attributes:
-  check_mode:
-    description: Works the same in check mode.
-    support: full
-  diff_mode:
-    description: It changes nothing.
-    support: none
-  idempotent:
-    description: It changes nothing.
-    support: full
-  platform:
-    description: The hosts run Linux.
-    platforms: linux
-    support: full
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 notes:
   - The names of the shards' directories and the format of an empty segment come from the sources of HoraeDB 2.1.0
     (C(src/wal/src/local_storage_impl)); they weren't measured.

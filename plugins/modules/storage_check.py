@@ -50,6 +50,8 @@ options:
     description: Timeout of each step in seconds, for a connection as well as for an answer.
     type: float
     default: 5.0
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
 attributes:
   action:
     description: The controller evaluates the variables. Everything else runs on the host.
@@ -62,10 +64,6 @@ attributes:
     support: full
   idempotent:
     description: Removes its test objects. An existing ownership mark stays.
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 notes:
   - Results, diffs and the journal contain no secrets.

@@ -23,6 +23,7 @@ author:
   - the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment:
   - horaedb.cluster.hosts
+  - horaedb.cluster.attributes
 options:
   live:
     description:
@@ -138,15 +139,8 @@ attributes:
   check_mode:
     description: Works the same in check mode.
     support: full
-  diff_mode:
-    description: There are no changes to show.
-    support: none
   idempotent:
     description: Changes nothing, except that a refusal releases the operation lock in O(acquired_lock).
-    support: full
-  platform:
-    description: The controller may be any POSIX system, the hosts run Linux.
-    platforms: linux
     support: full
 notes:
   - Run it with C(run_once). With O(live) the host that runs the task must reach the HTTP ports and HoraeMeta's client port of all hosts.

@@ -149,7 +149,7 @@ def test_the_options_of_an_action_match_its_documentation(name: str) -> None:
     documentation = yaml.safe_load(texts["DOCUMENTATION"])
     documented = dict(documentation["options"])
     for fragment in documentation.get("extends_documentation_fragment", ()):
-        text = importlib.import_module("ansible_collections.horaedb.cluster.plugins.doc_fragments." + fragment.split(".")[-1])
+        text = importlib.import_module("ansible_collections.horaedb.cluster.plugins.doc_fragments." + fragment.split(".")[2])
         documented.update(yaml.safe_load(text.ModuleDocFragment.DOCUMENTATION)["options"])
     prose_keys = ("description", "version_added")
     assert {option: {key: value for key, value in body.items() if key not in prose_keys} for option, body in documented.items()} == declared
