@@ -35,6 +35,20 @@ def test_a_play_without_an_operation_reports_its_original_failure(play: Play) ->
     assert "option operation" not in run.text, run.text
 
 
+@needs_root
+def test_a_restore_without_a_source_is_refused_and_ends_with_the_last_message(play: Play) -> None:
+    """A playbook that includes the tasks of the restore directly hasn't chosen a source yet."""
+    block = {
+        "block": [{"ansible.builtin.include_role": {"name": "horaedb.cluster.horaemeta", "tasks_from": "restore"}}],
+        "rescue": [{"ansible.builtin.include_role": {"name": "horaedb.cluster.operation", "tasks_from": "fail"}}],
+        "vars": {"__step": {"only_checks": True, "last_message": "the list of sources"}},
+    }
+    check_task = {"horaedb.cluster.topology_check": {"live": False}, "register": "preflight_result"}
+    run = play(TWO_HOSTS, [{"hosts": "m1", "tasks": [check_task, block]}])
+    run.refused("-e horaemeta_restore_from=PATH", ("fatal: [m1]", "the list of sources"))
+    assert "changed=0" in run.text, run.text
+
+
 @pytest.mark.parametrize("role", ["horaemeta", "horaedb", "shard_keeper", "meta_proxy"])
 def test_a_role_refuses_to_run_without_preflight(play: Play, role: str) -> None:
     """--start-at-task can skip the checks. The role must then fail before it changes a host, and not with an undefined variable."""
