@@ -47,6 +47,8 @@
       when: >-
         not __status_cluster.status.findings | map(attribute='severity')
         | intersect({'problem': ['error'], 'warning': ['error', 'warning'], 'never': []}[horaedb_cluster_status_fail | default('problem')])
+
+    # horaedb_cluster_status_fail selects the findings that fail the run: problem, warning or never.
     - name: Fail because of the findings
       ansible.builtin.fail: {msg: "The cluster has findings. They are listed with their remedies below the tables."}
       run_once: true
