@@ -18,8 +18,8 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
-    FETCHING,
-    fetching_of,
+    DOWNLOAD_VARIABLES,
+    download_settings_of,
     hosts_by_binary,
     on_controller,
     os_errors_as_refused,
@@ -94,6 +94,6 @@ class ActionModule(ActionBase):
             )
         [(text, source_hosts)] = hosts_by_source.items()
         try:
-            return source_of(json.loads(text), lambda path: on_controller(path, self._find_needle), fetching_of(reader.of(source_hosts[0], FETCHING)))
+            return source_of(json.loads(text), lambda path: on_controller(path, self._find_needle), download_settings_of(reader.of(source_hosts[0], DOWNLOAD_VARIABLES)))
         except Refused as refused:
             raise Refused("%s It is set by %s_binary and %s_checksum." % (refused, role, role)) from None

@@ -19,8 +19,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import spe
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import INSTALLING
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
-    FETCHING,
-    fetching_of,
+    DOWNLOAD_VARIABLES,
+    download_settings_of,
     on_controller,
     os_errors_as_refused,
 )
@@ -72,7 +72,7 @@ class ActionModule(ActionBase):
                 args["binary"] = dict(args["binary"], checksum="sha256:" + source.sha256(), size=source.size())
             image = self._image(args, task_vars)
             if image:
-                args["image"] = self._image_option(args["image"], image, self._fetching(task_vars).registry)
+                args["image"] = self._image_option(args["image"], image, self._download_settings(task_vars).registry)
                 args["packages"] = [*(args.get("packages") or ()), *packages_of(args["image"]["engine"])]
         inspection, unchanged_result = self._inspect(args)
         if unchanged_result is not None:
@@ -121,21 +121,21 @@ class ActionModule(ActionBase):
         binary = args.get("binary")
         if not isinstance(binary, dict) or args.get("state", "started") not in INSTALLING:
             return None
-        return source_of(binary, self._find, self._fetching(task_vars))
+        return source_of(binary, self._find, self._download_settings(task_vars))
 
     def _find(self, path: str) -> str:
         return on_controller(path, self._find_needle)
 
-    def _fetching(self, task_vars: Dict[str, Any]) -> DownloadSettings:
+    def _download_settings(self, task_vars: Dict[str, Any]) -> DownloadSettings:
         inputs = with_current_names(task_vars)
-        values = {name: plain(self._templar.template(inputs[name])) if name in inputs else value for name, value in FETCHING.items()}
-        return fetching_of(values)
+        values = {name: plain(self._templar.template(inputs[name])) if name in inputs else value for name, value in DOWNLOAD_VARIABLES.items()}
+        return download_settings_of(values)
 
     def _image(self, args: Dict[str, Any], task_vars: Dict[str, Any]) -> Optional[HostImage]:
         image = args.get("image")
         if not isinstance(image, dict) or args.get("state", "started") not in INSTALLING:
             return None
-        return host_image(image, self._find, self._fetching(task_vars).architecture)
+        return host_image(image, self._find, self._download_settings(task_vars).architecture)
 
     def _image_option(self, option: Dict[str, Any], image: HostImage, registry: Registry) -> Dict[str, Any]:
         """Add the reference and, for a registry, the login. An archive needs no login, so the secret isn't sent."""

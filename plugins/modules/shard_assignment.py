@@ -292,7 +292,7 @@ def main() -> None:
     params = module.params
     try:
         topology = options.topology_of(params)
-        assignment = repair_plan.given(topology, params["shards"])
+        assignment = repair_plan.parse_assignment(topology, params["shards"])
         by_host(params["evidence"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))

@@ -25,7 +25,7 @@ Shards = Optional[Mapping[str, Sequence[int]]]
 
 def plan_repair(context: Context, assignment: Shards = None, disks: Shards = None, from_evidence: bool = False) -> Dict[str, Any]:
     """Find the data node of each forgotten shard, or refuse. End an interrupted repair."""
-    repair = Repair(context.topology, plan.given(context.topology, assignment or {}))
+    repair = Repair(context.topology, plan.parse_assignment(context.topology, assignment or {}))
     planned = evidence.plan(repair, disks or {}, from_evidence, context.warnings.append)
     context.messages += evidence.describe(context.topology, planned.plan, planned.proposal)
     context.changed |= planned.plan.dynamic_left
@@ -48,7 +48,7 @@ def restart_for_repair(context: Context) -> None:
 def restore_shards(context: Context, assignment: Shards = None, disks: Shards = None, from_evidence: bool = False) -> None:
     """Put the forgotten shards back into the shard map (repair/execute.py)."""
     context.renew_lock("put back the forgotten shards")
-    repair = Repair(context.topology, plan.given(context.topology, assignment or {}))
+    repair = Repair(context.topology, plan.parse_assignment(context.topology, assignment or {}))
     planned = evidence.plan(repair, disks or {}, from_evidence, context.warnings.append)
     if planned.misplaced or (context.check_mode and planned.plan.refusals):
         raise NotRestored(_refusal(planned))

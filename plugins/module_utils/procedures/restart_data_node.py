@@ -35,7 +35,7 @@ def restart_data_node(context: Context, force: bool = False) -> None:
     if context.proxy.is_stale and restart_proxy(context, shards):
         force = True  # the renewal of the shard locks was interrupted, and a second interruption would lose them
     if force or context.horaedb.is_stale:
-        restart_only_member(context)
+        restart_single_member(context)
     context.horaedb.restart(
         force=force,
         # Wait until the shard locks are renewed, and stop 3.5 s before a tick of the scheduler, which limits the outage.
@@ -74,7 +74,7 @@ def stop_data_node(context: Context, at_boot: bool = True) -> bool:
     return context.horaedb.stop(protection=context.condition(), at_boot=at_boot)
 
 
-def restart_only_member(context: Context, has_data: bool = True) -> None:
+def restart_single_member(context: Context, has_data: bool = True) -> None:
     """A single member can't hand over its leadership. Restart it while the data node is down, which has the same effect."""
     if len(context.topology.members) > 1 or not context.topology.static or context.check_mode:
         return

@@ -87,15 +87,15 @@ class OperationLock:
         self._file_lock = FileLock(topology.cluster, folder)
         self._journal = Journal(topology, timeout, self._patience)
 
-    def acquire_lock(self, operation: Operation, lives: bool, ttl: int = TTL, take_over: Sequence[str] = ()) -> Operation:
+    def acquire_lock(self, operation: Operation, has_leader: bool, ttl: int = TTL, take_over: Sequence[str] = ()) -> Operation:
         """Acquire the lock, create the journal entry and return the operation. Raises Held.
 
         Repeated calls in the same run change nothing and return the same operation.
 
-        lives: there is a cluster with a leader, so the lock is in its etcd. Otherwise the first step after the cluster's creation
+        has_leader: the cluster runs, so the lock is in its etcd. Otherwise the first step after the cluster's creation
         creates the entry.
         """
-        if not lives:
+        if not has_leader:
             return self._file_lock.take(operation, ttl, take_over)
         # The holder of the file lock may have created this cluster, and still be working on it.
         self._file_lock.refuse_others(operation, take_over)
@@ -104,10 +104,10 @@ class OperationLock:
         self._journal.open(holder)
         return holder
 
-    def refuse_others(self, operation: Operation, lives: bool, take_over: Sequence[str] = ()) -> None:
+    def refuse_others(self, operation: Operation, has_leader: bool, take_over: Sequence[str] = ()) -> None:
         """Raise Held if acquire_lock() would. Change nothing."""
         self._file_lock.refuse_others(operation, take_over)
-        if lives:
+        if has_leader:
             self._etcd_lock.refuse_others(operation, take_over)
 
     def renew_lock(self, operation: Operation, step: str, ttl: int = TTL) -> None:

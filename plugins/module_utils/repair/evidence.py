@@ -14,7 +14,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan, given
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan, parse_assignment
 
 
 class Planned(NamedTuple):
@@ -38,9 +38,9 @@ def plan(repair: Repair, disks: Mapping[str, Sequence[int]], accept_proposal: bo
             tables = {}
         proposal = disk_shards.propose(repair.topology, cluster, planned.unplaced, disks, tables)
         if proposal.sure and accept_proposal:
-            repair.given = {**(repair.given or {}), **given(repair.topology, proposal.shards)}
+            repair.requested = {**(repair.requested or {}), **parse_assignment(repair.topology, proposal.shards)}
             cluster, planned = repair.plan()
-    misplaced = disk_shards.misplaced({shard: host for shard, host in planned.lost.items() if shard in (repair.given or {})}, disks)
+    misplaced = disk_shards.misplaced({shard: host for shard, host in planned.lost.items() if shard in (repair.requested or {})}, disks)
     return Planned(cluster, replace(planned, refusals=(*planned.refusals, *misplaced)), proposal, misplaced)
 
 

@@ -86,10 +86,10 @@ class Stops:
 
 @dataclass
 class Repair:
-    """One repair of one cluster. `given`: the operator's assignment."""
+    """One repair of one cluster. `requested`: the operator's assignment."""
 
     topology: Topology
-    given: Optional[Places] = None
+    requested: Optional[Places] = None
     timeout: float = TIMEOUT
     request_timeout: float = REQUEST_TIMEOUT
     clock: Clock = time
@@ -98,7 +98,7 @@ class Repair:
     def plan(self) -> Tuple[Observation, Plan]:
         """Read the cluster and plan the repair. Also check the scheduler, because an earlier repair may have been interrupted after it set the type back."""
         observation = self._loaded()
-        plan = repair_plan.plan(self.topology, observation, self.given)
+        plan = repair_plan.plan(self.topology, observation, self.requested)
         runs_dynamic = self.topology.static and plan.known and schedules_dynamically(self.topology, observation, self.request_timeout)
         return observation, replace(plan, dynamic_left=True) if runs_dynamic else plan
 

@@ -79,7 +79,7 @@ def plan(topology: Topology, observation: Observation, operator_places: Optional
     return _Static(topology, observation, cluster, operator_places or {}, unmapped).plan()
 
 
-def given(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
+def parse_assignment(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
     """Parse an operator's assignment: shard -> inventory host or node name, or a copy of the assignment record. Raises ValueError."""
     places: Any = raw.get("shards") if "shards" in raw and "version" in raw else raw
     if not isinstance(places, Mapping):
@@ -130,18 +130,18 @@ class _Static:
     topology: Topology
     observation: Observation
     cluster: ClusterStatus
-    given: Places
+    requested: Places
     unmapped: Tuple[int, ...]
 
     def plan(self) -> Plan:
         recorded = dict(self.cluster.record.shards) if self.cluster.record else {}
         view = {shard: names[0] for shard, names in (self.cluster.view or {}).items() if len(names) == 1}
         # The operator's assignment may contain the lost shards only.
-        places = {**view, **recorded, **self.given}
+        places = {**view, **recorded, **self.requested}
         placed = {shard: places[shard] for shard in self.unmapped if shard in places}
         lost = {shard: self._host(name) for shard, name in placed.items()}
         unplaced = tuple(shard for shard in self.unmapped if shard not in places)
-        is_left_dynamic = _is_left_dynamic(self.cluster, self.given)
+        is_left_dynamic = _is_left_dynamic(self.cluster, self.requested)
         refusals = list(self._misplaced(places))
         if lost or unplaced or is_left_dynamic:
             refusals = [*self._members(), *refusals, *self._unplaced(unplaced), *self._targets(placed), *self._strangers(placed)]
@@ -184,7 +184,7 @@ class _Static:
                     % (
                         shard,
                         checks.node_named(self.topology, names[0]),
-                        "your assignment has" if shard in self.given else "the assignment record has",
+                        "your assignment has" if shard in self.requested else "the assignment record has",
                         checks.node_named(self.topology, places[shard]),
                         assignment.key(self.topology.cluster),
                         self.topology.cluster,

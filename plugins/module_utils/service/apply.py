@@ -65,7 +65,7 @@ class Waits:
 class Transaction:
     host: Host
     desired: Desired
-    found: ServiceFacts
+    host_state: ServiceFacts
     waits: Waits
     new_watch: Callable[[], Watch]
     new_wait: Callable[[], Optional[Wait]]
@@ -79,47 +79,47 @@ class Transaction:
     _watch: Optional[Watch] = None
     _restarted: bool = False
     _fetched: bool = False
-    _lacking: str = ""
+    _missing_service: str = ""
 
     def run(self, steps: Sequence[Step]) -> None:
         """Carry out the steps. Raises Refused if nothing was switched, and RolledBack if a switch failed, even if it couldn't be undone."""
         for step in steps:
             try:
-                self._do(step)
+                self._run_step(step)
             except (NotReady, Refused, OSError) as failure:
                 if step.kind not in ACTIVATION:
                     raise
                 self._roll_back(failure)
             self.done.append(step.description)
 
-    def _do(self, step: Step) -> None:
+    def _run_step(self, step: Step) -> None:
         actions: Dict[StepKind, Callable[[str], None]] = {
             StepKind.CLEAN: self.host.remove,
-            StepKind.RECORD: self._record,
-            StepKind.OUTSIDE: self._outside,
-            StepKind.FORGET: self._forget,
-            StepKind.OWN: self._own,
-            StepKind.DISTRUST: self._distrust,
-            StepKind.IMAGE: self._image,
+            StepKind.RECORD: self._record_outside_files,
+            StepKind.OUTSIDE: self._write_outside_file,
+            StepKind.FORGET: self._remove_outside_file,
+            StepKind.OWN: self._set_owner,
+            StepKind.DISTRUST: self._mark_process_stale,
+            StepKind.IMAGE: self._fetch_image,
             StepKind.STAGE: self._stage,
-            StepKind.CORRECT: self._correct,
-            StepKind.LINK: self._link,
-            StepKind.SELECT: self._select,
-            StepKind.UNSELECT: self._unselect,
-            StepKind.AGE: self._age,
-            StepKind.SWITCH: self._switch,
+            StepKind.CORRECT: self._correct_file,
+            StepKind.LINK: self._create_link,
+            StepKind.SELECT: self._link_staged,
+            StepKind.UNSELECT: self._unlink_staged,
+            StepKind.AGE: self._wait_for_min_age,
+            StepKind.SWITCH: self._write_unit,
             StepKind.ENABLE: self._enable,
             StepKind.RELOAD: self._reload,
             StepKind.RESTART: self._restart,
-            StepKind.READY: self._ready,
-            StepKind.SETTLE: self._settle,
+            StepKind.READY: self._wait_until_ready,
+            StepKind.SETTLE: self._make_current,
             StepKind.PRUNE: self._prune,
         }
         actions[step.kind](step.arg)
 
     # Files of the host
 
-    def _record(self, _arg: str) -> None:
+    def _record_outside_files(self, _arg: str) -> None:
         new_paths = inspect.record_of(self.desired)
         record = inspect.recorded(self.host, self.desired.layout)
         new_paths["made"] = [parent for paths in new_paths.values() for path in paths for parent in self._missing_parents(path)]
@@ -131,7 +131,7 @@ class Transaction:
             yield parent
             parent = posixpath.dirname(parent)
 
-    def _forget(self, path: str) -> None:
+    def _remove_outside_file(self, path: str) -> None:
         # Keep the path in the record until the file is gone.
         self.host.remove(path)
         record = inspect.recorded(self.host, self.desired.layout)
@@ -140,7 +140,7 @@ class Transaction:
     def _write_record(self, record: Mapping[str, Sequence[str]]) -> None:
         self.host.write(self.desired.layout.record, json.dumps(record).encode(), TEXT_MODE, ROOT)
 
-    def _outside(self, path: str) -> None:
+    def _write_outside_file(self, path: str) -> None:
         file = next(f for f in self.desired.outside if f.path == path)
         self._make_parent(path)
         self.host.write(path, file.content.encode(), file.mode, ROOT)
@@ -149,14 +149,14 @@ class Transaction:
         elif file.apply == "tmpfiles":
             self._run(["systemd-tmpfiles", "--create", path])
 
-    def _own(self, _arg: str) -> None:
+    def _set_owner(self, _arg: str) -> None:
         layout = self.desired.layout
         for directory in [layout.root, layout.generations]:
             self.host.mkdir(directory, inspect.PASSAGE_MODE, ROOT)
-        if self.desired.generation in self.found.generations:
+        if self.desired.generation in self.host_state.generations:
             self.host.own(self.desired.directory, DIRECTORY_MODE, self.desired.group)
 
-    def _link(self, path: str) -> None:
+    def _create_link(self, path: str) -> None:
         self._make_parent(path)
         self.host.symlink(self.desired.fill(dict(self.desired.links)[path]), path)
 
@@ -166,7 +166,7 @@ class Transaction:
 
     # The generation
 
-    def _image(self, _arg: str) -> None:
+    def _fetch_image(self, _arg: str) -> None:
         if self.desired.image:
             service_image.fetch(self.host, self.desired.layout, self.desired.image, self.image_source)
             self._fetched = True
@@ -193,12 +193,12 @@ class Transaction:
         self.host.rename(scratch, self.desired.directory)
 
     def _version_in_use(self) -> str:
-        if self.found.current is None:
+        if self.host_state.current is None:
             return ""
-        return str(inspect.manifest(self.host, self.desired.layout.generation(self.found.current)).get("version", ""))
+        return str(inspect.manifest(self.host, self.desired.layout.generation(self.host_state.current)).get("version", ""))
 
-    def _correct(self, name: str) -> None:
-        damage = next(d for d in self.found.damage if d.name == name)
+    def _correct_file(self, name: str) -> None:
+        damage = next(d for d in self.host_state.damage if d.name == name)
         binary = self.desired.binary if self.desired.binary and self.desired.binary.name == name else None
         if damage.kind == "attributes":
             mode = BINARY_MODE if binary else TEXT_MODE
@@ -210,16 +210,16 @@ class Transaction:
         else:
             self._write_text(self.desired.directory, name)
 
-    def _distrust(self, _arg: str) -> None:
-        self.host.write(self.desired.layout.distrusted, self.found.service.invocation.encode(), TEXT_MODE, ROOT)
+    def _mark_process_stale(self, _arg: str) -> None:
+        self.host.write(self.desired.layout.distrusted, self.host_state.service.invocation.encode(), TEXT_MODE, ROOT)
 
     def _write_text(self, directory: str, name: str) -> None:
         self.host.write(posixpath.join(directory, name), self.desired.texts[name], TEXT_MODE, self.desired.group)
 
     def _place_binary(self, directory: str, binary: Binary) -> None:
         path = posixpath.join(directory, binary.name)
-        if self.found.twin:
-            self.host.hardlink(self.found.twin, path)
+        if self.host_state.same_binary:
+            self.host.hardlink(self.host_state.same_binary, path)
             digest = self.host.digest(path)
         else:
             digest = self.host.copy(self.transferred, path, BINARY_MODE, self.desired.group)
@@ -242,10 +242,10 @@ class Transaction:
             manifest.update(engine=image.engine, image=image.reference)
         self.host.write(posixpath.join(directory, MANIFEST), json.dumps(manifest).encode(), TEXT_MODE, self.desired.group)
 
-    def _select(self, generation: str) -> None:
-        self._point("staged", generation)
+    def _link_staged(self, generation: str) -> None:
+        self._link_generation("staged", generation)
 
-    def _unselect(self, _arg: str) -> None:
+    def _unlink_staged(self, _arg: str) -> None:
         self.host.remove(self.desired.layout.link("staged"))
 
     def _prune(self, generation: str) -> None:
@@ -266,12 +266,12 @@ class Transaction:
 
     # The service
 
-    def _age(self, _arg: str) -> None:
-        remaining = self.waits.min_age - (self.host.monotonic() - self.found.service.started)
+    def _wait_for_min_age(self, _arg: str) -> None:
+        remaining = self.waits.min_age - (self.host.monotonic() - self.host_state.service.started)
         if remaining > 0:
             self.host.sleep(remaining)
 
-    def _switch(self, _arg: str) -> None:
+    def _write_unit(self, _arg: str) -> None:
         self.host.write(self.desired.layout.unit, self.desired.unit.encode(), UNIT_MODE, ROOT)
 
     def _enable(self, _arg: str) -> None:
@@ -284,7 +284,7 @@ class Transaction:
         if verb == "restart":
             refuse_an_orphan(self.host, self.desired.layout)
         elif self.start_after:
-            self._lacking = wait(self.start_after.poll, self.waits.ready, _INTERVAL, clock=self.host).missing or ""
+            self._missing_service = wait(self.start_after.poll, self.waits.ready, _INTERVAL, clock=self.host).missing or ""
             # After a boot, systemd may have started it in the meantime.
             if inspect.service(self.host, self.desired.layout).running == self.desired.generation:
                 return
@@ -293,15 +293,15 @@ class Transaction:
         # Don't wait for systemctl: if the process stops slowly, its shards may need protection before it ends.
         self._systemctl("restart", "--no-block")
 
-    def _ready(self, _arg: str) -> None:
+    def _wait_until_ready(self, _arg: str) -> None:
         self._watch = self._watch or self.new_watch()
         self._watch.until_ready(self.desired.generation, self.new_wait(), self.waits.ready, self.waits.crashes, self._restarted)
 
-    def _settle(self, _arg: str) -> None:
-        former = self.found.current
-        if former and former != self.desired.generation and former in self.found.generations:
-            self._point("previous", former)
-        self._point("current", self.desired.generation)
+    def _make_current(self, _arg: str) -> None:
+        former = self.host_state.current
+        if former and former != self.desired.generation and former in self.host_state.generations:
+            self._link_generation("previous", former)
+        self._link_generation("current", self.desired.generation)
         self.host.remove(self.desired.layout.link("staged"))
         self.host.remove(self.desired.layout.distrusted)
 
@@ -309,26 +309,26 @@ class Transaction:
 
     def _roll_back(self, error: Exception) -> NoReturn:
         message = "%s: generation %s: %s." % (self.desired.name, self.desired.generation, error)
-        if self._lacking:
-            message += " A service that it needs was missing for %g s before its start: %s." % (self.waits.ready, self._lacking)
+        if self._missing_service:
+            message += " A service that it needs was missing for %g s before its start: %s." % (self.waits.ready, self._missing_service)
         if self._watch:
             tail = self._watch.log_tail(self.waits.lines)
             message += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
-        former = self._elsewhere or self.found.current
+        former = self._generation_in_other_directory or self.host_state.current
         if former == self.desired.generation:
             raise RolledBack("%sNothing was changed on disk, so there is no previous version to restore. systemd keeps restarting the daemon." % message, False)
-        if former is None or former not in (self._elsewhere, *self.found.generations):
-            raise RolledBack(message + self._stand_down(), False)
+        if former is None or former not in (self._generation_in_other_directory, *self.host_state.generations):
+            raise RolledBack(message + self._stop_without_rollback(), False)
         unit = self._unit_of(former)
         # The generation that ran until now has the current data. A daemon whose data is moved was stopped before.
-        if unit and self.found.service.running != former and place_of(unit) != place_of(self.desired.unit):
+        if unit and self.host_state.service.running != former and place_of(unit) != place_of(self.desired.unit):
             raise RolledBack(
                 "%sThe previous version used another data directory or user and would resume with old data, so it isn't restored. systemd keeps "
                 "restarting the daemon. Check `systemctl status %s` on the host." % (message, self.desired.layout.service),
                 False,
             )
         try:
-            self._restore(former)
+            self._restore_generation(former)
         except (NotReady, Refused, OSError) as failure:
             raise RolledBack(
                 "%sThe unit was rolled back to generation %s, which didn't become ready either: %s. Check `systemctl status %s` on the host."
@@ -342,19 +342,19 @@ class Transaction:
         )
 
     @property
-    def _elsewhere(self) -> Optional[str]:
+    def _generation_in_other_directory(self) -> Optional[str]:
         """The generation in use below another install directory. Only its unit names it."""
-        unit = self.found.unit or ""
+        unit = self.host_state.unit or ""
         return None if self.desired.layout.generations + "/" in unit else generation_of(unit)
 
     def _unit_of(self, former: str) -> str:
         """Return the former generation's unit, or an empty text if it is gone."""
-        if former == self._elsewhere:
-            return self.found.unit or ""
+        if former == self._generation_in_other_directory:
+            return self.host_state.unit or ""
         layout = self.desired.layout
         return (self.host.read(posixpath.join(layout.generation(former), layout.service)) or b"").decode(errors="replace")
 
-    def _restore(self, former: str) -> None:
+    def _restore_generation(self, former: str) -> None:
         layout, unit = self.desired.layout, self._unit_of(former).encode()
         if not unit:
             raise Refused("%s is gone" % posixpath.join(layout.generation(former), layout.service))
@@ -370,9 +370,9 @@ class Transaction:
             self._systemctl("restart", "--no-block")
             watch.until_ready(former, self.new_wait(), self.waits.rollback, self.waits.crashes, True)
 
-    def _stand_down(self) -> str:
+    def _stop_without_rollback(self) -> str:
         layout = self.desired.layout
-        if not self._restarted and self.found.service.up:
+        if not self._restarted and self.host_state.service.up:
             return "It was running before this run began, so it wasn't stopped."
         if generation_of((self.host.read(layout.unit) or b"").decode(errors="replace")) is not None:
             self._systemctl("disable", "--quiet", "--now")
@@ -381,7 +381,7 @@ class Transaction:
             % self.desired.directory
         )
 
-    def _point(self, link: str, generation: str) -> None:
+    def _link_generation(self, link: str, generation: str) -> None:
         self.host.symlink(posixpath.join("generations", generation), self.desired.layout.link(link))
 
     def _systemctl(self, verb: str, *options: str) -> None:

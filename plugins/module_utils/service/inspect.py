@@ -96,7 +96,7 @@ def read_facts(host: HostReader, desired: Desired) -> ServiceFacts:
         links=tuple(path for path, target in desired.links if not _is_linked(host, path, desired.fill(target))),
         unwanted=tuple(sorted(set(record["files"] + record["links"]) - set(desired_record["files"] + desired_record["links"]))),
         recorded=all(set(desired_record[kind]) <= set(record[kind]) for kind in desired_record),
-        twin=_find_same_binary(host, desired, generations, gid) if lacks_binary else None,
+        same_binary=_find_same_binary(host, desired, generations, gid) if lacks_binary else None,
         image=desired.image is None or image.present(host, desired.image),
     )
 

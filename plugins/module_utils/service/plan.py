@@ -63,7 +63,11 @@ class Damage:
 
 @dataclass(frozen=True)
 class ServiceFacts:
-    """The state of the host. `generations`: the oldest first."""
+    """The state of the host.
+
+    generations: the oldest first. outside: files outside the install directory that differ. distrusted: systemd's ID of a process that may have read an
+    edited file. same_binary: a file in another generation with the desired digest, which saves the transfer.
+    """
 
     service: Service = Service()
     unit: Optional[str] = None
@@ -79,7 +83,7 @@ class ServiceFacts:
     unwanted: Tuple[str, ...] = ()
     recorded: bool = False
     distrusted: str = ""
-    twin: Optional[str] = None
+    same_binary: Optional[str] = None
     image: bool = True
 
     @property
@@ -143,12 +147,12 @@ def edited(desired: Desired, host_state: ServiceFacts) -> bool:
 
 def plan(desired: Desired, host_state: ServiceFacts, state: str, force: bool = False, keep: int = 3) -> Tuple[Step, ...]:
     """Return the steps from `host_state` to `desired`, none if they match. `state` is one of INSTALLING."""
-    prepare = [] if desired.staged else _outside(desired, host_state) + _generation(desired, host_state)
-    activate = [] if state == STAGED else _service(desired, host_state, state, force)
-    return tuple(prepare + activate + _prune(desired, host_state, prepare + activate, keep))
+    prepare = [] if desired.staged else _outside_steps(desired, host_state) + _generation_steps(desired, host_state)
+    activate = [] if state == STAGED else _service_steps(desired, host_state, state, force)
+    return tuple(prepare + activate + _prune_steps(desired, host_state, prepare + activate, keep))
 
 
-def _outside(desired: Desired, host_state: ServiceFacts) -> List[Step]:
+def _outside_steps(desired: Desired, host_state: ServiceFacts) -> List[Step]:
     steps = [Step(StepKind.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in host_state.leftovers]
     if not host_state.recorded:
         steps.append(Step(StepKind.RECORD, "record the files outside of %s" % desired.root))
@@ -164,7 +168,7 @@ def _outside(desired: Desired, host_state: ServiceFacts) -> List[Step]:
     return steps
 
 
-def _generation(desired: Desired, host_state: ServiceFacts) -> List[Step]:
+def _generation_steps(desired: Desired, host_state: ServiceFacts) -> List[Step]:
     steps = []
     if desired.image and not host_state.image:
         steps.append(Step(StepKind.IMAGE, "fetch the image %s with %s" % (desired.image.reference, desired.image.engine)))
@@ -178,7 +182,7 @@ def _generation(desired: Desired, host_state: ServiceFacts) -> List[Step]:
     return steps + [Step(StepKind.LINK, "link %s" % path, path) for path in host_state.links]
 
 
-def _service(desired: Desired, host_state: ServiceFacts, state: str, force: bool) -> List[Step]:
+def _service_steps(desired: Desired, host_state: ServiceFacts, state: str, force: bool) -> List[Step]:
     service, generation = host_state.service, desired.generation
     replaced = host_state.unit != desired.unit or service.needs_reload
     switch = [Step(StepKind.SWITCH, "switch %s to generation %s" % (desired.layout.unit, generation))] if replaced else []
@@ -203,7 +207,7 @@ def _service(desired: Desired, host_state: ServiceFacts, state: str, force: bool
     return in_place + unselect
 
 
-def _prune(desired: Desired, host_state: ServiceFacts, steps: List[Step], keep: int) -> List[Step]:
+def _prune_steps(desired: Desired, host_state: ServiceFacts, steps: List[Step], keep: int) -> List[Step]:
     """Remove old generations only in a run that changes something. Otherwise a lower `keep` alone would be a change."""
     if not steps:
         return []

@@ -75,7 +75,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import diff, preconditions
 
     preconditions.refuse_foreign_unit(host, desired.layout, host_state)
-    lacks_binary = _lacks_binary(desired, host_state) and not host_state.twin
+    lacks_binary = _lacks_binary(desired, host_state) and not host_state.same_binary
     _refuse(host, options, desired, host_state, steps, lacks_binary)
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
     result = {"diff": diff.diff(host, desired, host_state, steps, redactor)} if with_diff else {}

@@ -60,7 +60,7 @@ def script(daemon: str, unit: str, config: str) -> str:
 
 @dataclass(frozen=True)
 class InstalledDaemon:
-    """An installed daemon. Unknown values are empty. `environment`: from the process, or else from its unit. `given`: names of the unit's variables."""
+    """An installed daemon. Unknown values are empty. `environment`: from the process, or else from its unit. `unit_variables`: names of the unit's variables."""
 
     config: str = ""
     text: str = ""
@@ -70,7 +70,7 @@ class InstalledDaemon:
     hostname: str = ""
     limit_nofile: str = ""
     environment: dict[str, str] = field(default_factory=dict)
-    given: frozenset[str] = frozenset()
+    unit_variables: frozenset[str] = frozenset()
 
 
 def parse(output: str) -> InstalledDaemon:
@@ -99,7 +99,7 @@ def parse(output: str) -> InstalledDaemon:
         hostname=values["hostname"].strip(),
         limit_nofile=(_values(unit, "LimitNOFILE") or [""])[-1],
         environment=environ or unit_environment,
-        given=frozenset(unit_environment),
+        unit_variables=frozenset(unit_environment),
     )
 
 

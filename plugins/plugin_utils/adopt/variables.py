@@ -46,7 +46,7 @@ def adopted(daemon: str, installed: InstalledDaemon, version: str | None, defaul
     environment = {
         name: value
         for name, value in installed.environment.items()
-        if name != MARK and (name in known_variables or name in installed.given or name.startswith(("HORAE", "CERESDB_")))
+        if name != MARK and (name in known_variables or name in installed.unit_variables or name.startswith(("HORAE", "CERESDB_")))
     }
     findings = config_file.findings(daemon, installed.text, version, environment)
     converter = _Maker(schema, config_file.parsed(schema, installed.text), environment, show_secrets)

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Read the variables about binaries and find files on the controller."""
+"""Read the download settings and find files on the controller. sources.py fetches the binaries."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controll
 FindNeedle = Callable[[str, str], str]
 
 # The variables for downloads, which all daemons share, with their defaults.
-FETCHING = {
+DOWNLOAD_VARIABLES = {
     "horaedb_cluster_unchecked_downloads": False,
     "horaedb_cluster_registry_username": "",
     "horaedb_cluster_registry_password": "",
@@ -40,8 +40,8 @@ def _open_url(*args: Any, **options: Any) -> Any:
     return open_url(*args, **options)
 
 
-def fetching_of(values: Mapping[str, Any]) -> DownloadSettings:
-    """Return the settings for downloads from the variables in FETCHING. Raises Refused."""
+def download_settings_of(values: Mapping[str, Any]) -> DownloadSettings:
+    """Return the settings for downloads from the variables in DOWNLOAD_VARIABLES. Raises Refused."""
 
     def is_enabled(name: str) -> bool:
         try:
@@ -49,7 +49,7 @@ def fetching_of(values: Mapping[str, Any]) -> DownloadSettings:
         except TypeError:
             raise Refused("%s is neither true nor false." % name) from None
 
-    text = {name: "" if values[name] is None else str(values[name]) for name in FETCHING}
+    text = {name: "" if values[name] is None else str(values[name]) for name in DOWNLOAD_VARIABLES}
     registry = Registry(text["horaedb_cluster_registry_username"], text["horaedb_cluster_registry_password"], is_enabled("horaedb_cluster_registry_tls_verify"))
     return DownloadSettings(_open_url, this_run().id, registry, text["horaedb_cluster_image_architecture"], is_enabled("horaedb_cluster_unchecked_downloads"))
 
@@ -75,7 +75,7 @@ def os_errors_as_refused() -> Iterator[None]:
 
 
 def hosts_by_binary(reader: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:
-    """Return the different options `binary` of a role as JSON, each with its hosts. Hosts without a binary are omitted; argument_specs reports them."""
+    """Group the hosts by the `binary` option of their daemon, as JSON. Hosts without a binary are omitted, because argument_specs reports them."""
     hosts_by_source: dict[str, list[str]] = {}
     names = {"src": role + "_binary", "checksum": role + "_checksum", "image_path": role + "_image_binary", "engine": role + "_install_method"}
     for host in hosts:

@@ -17,9 +17,9 @@ from typing import Any, Optional
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
-    FETCHING,
+    DOWNLOAD_VARIABLES,
     FindNeedle,
-    fetching_of,
+    download_settings_of,
     hosts_by_binary,
     on_controller,
     os_errors_as_refused,
@@ -57,7 +57,7 @@ def problems(
             binary = json.loads(text)
             try:
                 with os_errors_as_refused():
-                    path, remarks = _program(role, binary, find_needle, fetching_of(read.of(users[0], FETCHING)))
+                    path, remarks = _program(role, binary, find_needle, download_settings_of(read.of(users[0], DOWNLOAD_VARIABLES)))
             except Refused as refused:
                 uses_checksum = bool(binary["checksum"]) or "://" in str(binary["src"])
                 findings += refused_binary(role, users, refused, uses_checksum)

@@ -35,10 +35,10 @@ def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 @rule("repair.assignment")
 def wrong_assignment(topology: Topology, path: str) -> Faults:
-    from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import given
+    from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import parse_assignment
 
     try:
-        given(topology, read_assignment(path))
+        parse_assignment(topology, read_assignment(path))
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else error
         yield (), "the assignment file %s can't be used: %s." % (path, reason), "Correct the file, or the path in horaedb_assignment_file."

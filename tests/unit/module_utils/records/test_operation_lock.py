@@ -59,9 +59,9 @@ def entries_by_id(cluster: Topology) -> dict[str, JournalEntry]:
 
 def test_a_second_operation_is_refused_with_details_of_the_first(lock: OperationLock) -> None:
     """Two controllers must not work at once. The refusal names the playbook, user, host, start time and the option to break the lock."""
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     with pytest.raises(operation_lock.Held) as refused:
-        lock.acquire_lock(BOB, lives=True)
+        lock.acquire_lock(BOB, has_leader=True)
     for word in ("restart.yml", "ann", "laptop", "2026-11-24T10:00:00Z", "horaedb_cluster_break_lock=aaaa", "10 minutes"):
         assert word in str(refused.value)
     assert refused.value.holder == ANN
@@ -69,16 +69,16 @@ def test_a_second_operation_is_refused_with_details_of_the_first(lock: Operation
 
 def test_acquiring_the_lock_twice_keeps_the_first_journal_entry(lock: OperationLock, cluster: Topology) -> None:
     """A run must not be refused by its own lock, or add a second entry with another time."""
-    lock.acquire_lock(ANN, lives=True)
-    second_result = lock.acquire_lock(replace(ANN, since="2026-11-24T10:00:09Z"), lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
+    second_result = lock.acquire_lock(replace(ANN, since="2026-11-24T10:00:09Z"), has_leader=True)
     assert second_result == ANN
     assert len(journal.Journal(cluster).entries()) == 1
 
 
 def test_a_lock_that_is_taken_over_stops_its_former_holder(lock: OperationLock, cluster: Topology) -> None:
     """A run must not continue to restart hosts after another run has taken over the cluster."""
-    lock.acquire_lock(ANN, lives=True)
-    lock.acquire_lock(BOB, lives=True, take_over=[ANN.id])
+    lock.acquire_lock(ANN, has_leader=True)
+    lock.acquire_lock(BOB, has_leader=True, take_over=[ANN.id])
     with pytest.raises(operation_lock.Lost, match=r"site\.yml --limit db1 by bob on ci") as lost:
         lock.renew_lock(ANN, "restart db2")
     assert lost.value.holder == BOB
@@ -89,8 +89,8 @@ def test_a_lock_that_is_taken_over_stops_its_former_holder(lock: OperationLock, 
 
 def test_a_suspended_run_stops_if_another_run_has_finished_since(lock: OperationLock, cluster: Topology) -> None:
     """A laptop that wakes up must not roll the cluster back to yesterday's inventory."""
-    lock.acquire_lock(ANN, lives=True)
-    lock.acquire_lock(BOB, lives=True, take_over=[ANN.id])
+    lock.acquire_lock(ANN, has_leader=True)
+    lock.acquire_lock(BOB, has_leader=True, take_over=[ANN.id])
     lock.release_lock(BOB, journal.OK, "", {}, {})
     with pytest.raises(operation_lock.Lost, match="another run has changed this cluster"):
         lock.renew_lock(ANN, "restart db2")
@@ -102,18 +102,18 @@ def test_a_suspended_run_stops_if_another_run_has_finished_since(lock: Operation
 
 def test_a_takeover_with_another_id_is_refused(lock: OperationLock) -> None:
     """horaedb_cluster_break_lock must break only the lock that the operator has seen."""
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     with pytest.raises(operation_lock.Held):
-        lock.acquire_lock(BOB, lives=True, take_over=["cccc"])
+        lock.acquire_lock(BOB, has_leader=True, take_over=["cccc"])
 
 
 def test_the_lock_of_a_dead_controller_expires(lock: OperationLock, cluster: Topology) -> None:
     """Without a lease on the key, a dead controller would block the cluster permanently."""
-    lock.acquire_lock(ANN, lives=True, ttl=MIN_TTL)
+    lock.acquire_lock(ANN, has_leader=True, ttl=MIN_TTL)
     deadline = time.monotonic() + 15
     while True:
         try:
-            lock.acquire_lock(BOB, lives=True)
+            lock.acquire_lock(BOB, has_leader=True)
             break
         except operation_lock.Held:
             assert time.monotonic() < deadline, "the lock didn't expire"
@@ -123,7 +123,7 @@ def test_the_lock_of_a_dead_controller_expires(lock: OperationLock, cluster: Top
 
 def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock) -> None:
     """A long rolling restart must not lose its lock halfway, and a reboot needs a longer lease."""
-    lock.acquire_lock(ANN, lives=True, ttl=MIN_TTL)
+    lock.acquire_lock(ANN, has_leader=True, ttl=MIN_TTL)
     began = time.monotonic()
     while time.monotonic() < began + 2 * MIN_TTL:
         lock.renew_lock(ANN, "restart meta1", ttl=MIN_TTL)
@@ -131,20 +131,20 @@ def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock) -> N
     lock.renew_lock(ANN, "reboot db1", ttl=60)
     time.sleep(2 * MIN_TTL)
     with pytest.raises(operation_lock.Held):
-        lock.acquire_lock(BOB, lives=True)
+        lock.acquire_lock(BOB, has_leader=True)
 
 
 def test_an_expired_lock_is_reacquired_if_no_other_run_took_it(lock: OperationLock, cluster: Topology) -> None:
     """A slow step must not fail the rest of the run if no other run has used the cluster."""
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     operation_lock.EtcdLock(cluster, 5).release(ANN)
     lock.renew_lock(ANN, "restart db1")
     with pytest.raises(operation_lock.Held):
-        lock.acquire_lock(BOB, lives=True)
+        lock.acquire_lock(BOB, has_leader=True)
 
 
 def test_a_finished_operation_records_steps_and_versions_and_frees_the_lock(lock: OperationLock, cluster: Topology) -> None:
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     lock.renew_lock(ANN, "restart db1")
     lock.renew_lock(ANN, "restart db2")
     before = {"db1": {"horaedb": {"version": "2.1.0", "generation": "old"}}}
@@ -155,11 +155,11 @@ def test_a_finished_operation_records_steps_and_versions_and_frees_the_lock(lock
     assert [step.name for step in entry.steps] == ["restart db1", "restart db2"]
     assert all(step.seconds is not None for step in entry.steps)
     assert "    horaedb 2.1.0 -> 2.2.0 on db1" in entry.lines()
-    lock.acquire_lock(BOB, lives=True)
+    lock.acquire_lock(BOB, has_leader=True)
 
 
 def test_a_failed_operation_records_the_step_that_failed(lock: OperationLock, cluster: Topology) -> None:
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     lock.renew_lock(ANN, "restart db1")
     lock.release_lock(ANN, journal.FAILED, "db1: it crashed\nlast words", {}, {})
     entry = entries_by_id(cluster)[ANN.id]
@@ -171,16 +171,16 @@ def test_a_failed_operation_records_the_step_that_failed(lock: OperationLock, cl
 
 def test_a_refused_operation_leaves_no_lock_and_no_journal_entry(lock: OperationLock, cluster: Topology) -> None:
     """A run that preflight refused has changed nothing, and must not block the next run."""
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     lock.release_unused_lock(ANN)
     assert journal.Journal(cluster).entries() == []
-    lock.acquire_lock(BOB, lives=True)
+    lock.acquire_lock(BOB, has_leader=True)
 
 
 def test_journal_times_come_from_the_clock_of_the_controller(lock: OperationLock, cluster: Topology, tmp_path: pathlib.Path) -> None:
     """A step may begin on one host and end on another, and their clocks may be minutes apart."""
     end_clock = journal.clock("2026-11-24T10:00:10Z")
-    operation = lock.acquire_lock(ANN, lives=True)
+    operation = lock.acquire_lock(ANN, has_leader=True)
     OperationLock(cluster, now=journal.clock("2026-11-24T10:00:07Z"), folder=str(tmp_path)).renew_lock(operation, "restart db1")
     OperationLock(cluster, now=end_clock, folder=str(tmp_path)).release_lock(operation, journal.OK, "", {}, {})
     entry = entries_by_id(cluster)["aaaa"]
@@ -196,7 +196,7 @@ def test_the_journal_drops_its_oldest_entries_at_the_size_limit(lock: OperationL
     for number in range(journal.KEPT + 10):
         old = replace(BOB, since=journal.text_of(first + timedelta(hours=number)), id="old%d" % number)
         store.put(journal.key(cluster.cluster, old), JournalEntry(old, journal.OK).to_json())
-    lock.acquire_lock(ANN, lives=True)
+    lock.acquire_lock(ANN, has_leader=True)
     kept = journal.Journal(cluster).entries()
     assert len(kept) == journal.KEPT
     assert kept[-1].operation == ANN
@@ -204,9 +204,9 @@ def test_the_journal_drops_its_oldest_entries_at_the_size_limit(lock: OperationL
 
 
 def test_status_reports_the_current_operation_and_the_journal(lock: OperationLock, cluster: Topology) -> None:
-    lock.acquire_lock(BOB, lives=True)
+    lock.acquire_lock(BOB, has_leader=True)
     lock.release_lock(BOB, journal.OK, "", {}, {})
-    lock.acquire_lock(replace(ANN, since="2026-11-24T11:00:00Z"), lives=True)
+    lock.acquire_lock(replace(ANN, since="2026-11-24T11:00:00Z"), has_leader=True)
     status = operation_lock.status(cluster, 5, 10)
     assert (status["operation"]["what"], status["operation"]["who"]) == ("restart.yml", "ann")
     assert [(entry["operation"]["who"], entry["result"]) for entry in status["journal"]] == [("bob", "ok"), ("ann", "running")]
@@ -237,27 +237,27 @@ def test_a_member_known_to_be_unreachable_is_queried_last(port: int, known_unrea
 
 def test_without_a_cluster_a_file_is_the_lock(lock: OperationLock) -> None:
     """Two first deployments must not run on the same hosts at once."""
-    lock.acquire_lock(ANN, lives=False)
+    lock.acquire_lock(ANN, has_leader=False)
     with pytest.raises(operation_lock.Held, match="restart.yml by ann on laptop"):
-        lock.acquire_lock(BOB, lives=False)
-    assert lock.acquire_lock(replace(ANN, since="later"), lives=False) == ANN
-    lock.acquire_lock(BOB, lives=False, take_over=[ANN.id])
+        lock.acquire_lock(BOB, has_leader=False)
+    assert lock.acquire_lock(replace(ANN, since="later"), has_leader=False) == ANN
+    lock.acquire_lock(BOB, has_leader=False, take_over=[ANN.id])
 
 
 def test_the_run_that_creates_the_cluster_keeps_the_lock_until_it_ends(lock: OperationLock) -> None:
     """A second run must not start between the creation of the cluster and the end of the first run."""
-    lock.acquire_lock(ANN, lives=False)
+    lock.acquire_lock(ANN, has_leader=False)
     with pytest.raises(operation_lock.Held):
-        lock.acquire_lock(BOB, lives=True)
+        lock.acquire_lock(BOB, has_leader=True)
     lock.renew_lock(ANN, "prove")
     lock.release_lock(ANN, journal.OK, "", {}, {})
-    lock.acquire_lock(BOB, lives=True)
+    lock.acquire_lock(BOB, has_leader=True)
 
 
 def test_a_restore_has_one_journal_entry(lock: OperationLock, cluster: Topology) -> None:
     """If the lock in the restored etcd got a new start time, its journal entry would stay open forever."""
-    lock.acquire_lock(ANN, lives=False)
-    lock.acquire_lock(replace(ANN, since="2026-11-24T10:01:30Z"), lives=True)
+    lock.acquire_lock(ANN, has_leader=False)
+    lock.acquire_lock(replace(ANN, since="2026-11-24T10:01:30Z"), has_leader=True)
     lock.release_lock(ANN, journal.OK, "", {}, {})
     assert [(entry.operation, entry.result) for entry in journal.Journal(cluster).entries()] == [(ANN, journal.OK)]
 
@@ -304,13 +304,13 @@ def test_lock_and_downtime_calls_wait_for_a_restarting_member(cluster: Topology,
     """The restart of a single member, or the reboot of the only host, must not end an operation at its next step."""
     first_lock = OperationLock(cluster, folder=str(tmp_path))
     if action != "begin":
-        first_lock.acquire_lock(ANN, lives=True)
+        first_lock.acquire_lock(ANN, has_leader=True)
     member = RestartingMember(port, 1.2)
     single_member = topology(member.port)
     lock = OperationLock(single_member, 2, folder=str(tmp_path))
     began = time.monotonic()
     if action == "begin":
-        lock.acquire_lock(ANN, lives=True)
+        lock.acquire_lock(ANN, has_leader=True)
     elif action == "step":
         lock.renew_lock(ANN, "reboot db1")
     elif action == "end":
@@ -336,12 +336,12 @@ def test_the_wait_for_an_unreachable_etcd_is_limited(monkeypatch: pytest.MonkeyP
 def test_the_lock_file_is_released_if_no_cluster_responds(tmp_path: pathlib.Path) -> None:
     """A first deployment that failed before the cluster existed must not block other runs for ten minutes."""
     lock = OperationLock(topology(free_port()), 1, folder=str(tmp_path))
-    lock.acquire_lock(ANN, lives=False)
+    lock.acquire_lock(ANN, has_leader=False)
     began = time.monotonic()
     with pytest.raises(CallFailed):
         lock.release_lock(ANN, journal.FAILED, "meta1: it crashed", {}, {})
     assert time.monotonic() - began < 2, "the release must not wait for a cluster that never existed"
-    lock.acquire_lock(BOB, lives=False)
+    lock.acquire_lock(BOB, has_leader=False)
 
 
 def test_an_expired_or_half_written_lock_file_can_be_taken(tmp_path: pathlib.Path) -> None:

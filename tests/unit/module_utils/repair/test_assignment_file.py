@@ -17,13 +17,13 @@ pytestmark = pytest.mark.usefixtures("short_waits")
 def test_an_assignment_file_replaces_a_missing_record(world: RepairWorld) -> None:
     world.kv.clear()
     world.forget("db1")
-    shards = repair_plan.given(world.topology, {"0": "db1", "3": "192.0.2.21:%d" % world.nodes["db1"].grpc_port, "6": "db1"})
+    shards = repair_plan.parse_assignment(world.topology, {"0": "db1", "3": "192.0.2.21:%d" % world.nodes["db1"].grpc_port, "6": "db1"})
     assert plan(world, shards).lost == DB1_SHARDS and plan(world, shards).refusals == ()
 
 
 def test_the_json_of_the_record_is_accepted_as_an_assignment_file(world: RepairWorld) -> None:
     """A record that was saved from etcd or from a snapshot must be usable unchanged."""
-    assert repair_plan.given(world.topology, json.loads(world.kv[KEY][0])) == world.home
+    assert repair_plan.parse_assignment(world.topology, json.loads(world.kv[KEY][0])) == world.home
 
 
 def test_an_assignment_file_overrides_the_record(world: RepairWorld) -> None:
@@ -51,7 +51,7 @@ def test_an_assignment_file_cannot_take_a_ready_shard_from_its_node(world: Repai
 def test_an_invalid_assignment_file_is_refused(world: RepairWorld, file_content: dict[str, Any], message: str) -> None:
     """HoraeMeta reports success for any request, so a mistake in the file must not reach it."""
     with pytest.raises(ValueError, match="the assignment") as refused:
-        repair_plan.given(world.topology, file_content)
+        repair_plan.parse_assignment(world.topology, file_content)
     assert message in str(refused.value)
 
 

@@ -296,7 +296,7 @@ def test_an_interrupted_repair_without_a_record_completes_with_the_assignment_fi
     world.kv.clear()
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
-    restore(world, given=dict.fromkeys(DB1_SHARDS, world.nodes["db1"].name))
+    restore(world, requested=dict.fromkeys(DB1_SHARDS, world.nodes["db1"].name))
     assert world.whole
 
 

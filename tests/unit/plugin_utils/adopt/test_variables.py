@@ -96,7 +96,7 @@ def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
         "horaedb",
         DB,
         environment=environment,
-        given=frozenset({"AWS_SECRET_ACCESS_KEY"}),
+        unit_variables=frozenset({"AWS_SECRET_ACCESS_KEY"}),
         user="horae",
         limit_nofile="100000",
         unit="horaedb-server.service",
@@ -136,13 +136,13 @@ def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
 def test_the_password_of_a_proxy_is_a_secret() -> None:
     """The variable's name doesn't reveal that its URL contains a password."""
     proxy = {"HTTPS_PROXY": "http://bob:canary@proxy:3128", "HTTP_PROXY": "http://proxy:3128"}
-    adoption = adopt("horaedb", DB, environment=proxy, given=frozenset(proxy))
+    adoption = adopt("horaedb", DB, environment=proxy, unit_variables=frozenset(proxy))
     assert adoption.variables["horaedb_environment"] == {
         "HTTPS_PROXY": "{{ vault_horaedb_https_proxy }}",
         "HTTP_PROXY": "http://proxy:3128",
     }
     assert "canary" not in str(adoption)
-    assert adopt("horaedb", DB, True, environment=proxy, given=frozenset(proxy)).variables["horaedb_environment"] == proxy
+    assert adopt("horaedb", DB, True, environment=proxy, unit_variables=frozenset(proxy)).variables["horaedb_environment"] == proxy
 
 
 STORE = '[analytic.storage.object_store]\ntype = "Local"\ndata_dir = "/data/horaedb"\n'
@@ -294,7 +294,7 @@ def test_the_unit_of_a_stopped_daemon_is_read(fake_tools: dict[str, str], tmp_pa
     )
     installed = inspect_daemon(fake_tools, "horaemeta", unit="old.service")
     assert installed.text == META
-    assert installed.environment == {"A": "b c", "LEASE_SEC": "9", "HTTP_PORT": "9090"} and installed.given == set(installed.environment)
+    assert installed.environment == {"A": "b c", "LEASE_SEC": "9", "HTTP_PORT": "9090"} and installed.unit_variables == set(installed.environment)
     assert (installed.user, installed.limit_nofile, installed.unit) == ("horae", "4096", "old.service")
 
 

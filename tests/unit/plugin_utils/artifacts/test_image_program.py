@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import skopeo
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import FETCHING, fetching_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import DOWNLOAD_VARIABLES, download_settings_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_program import ImageProgram
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import image_reference
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry, Skopeo, host_of, meaning
@@ -250,7 +250,7 @@ def test_the_registry_host_is_derived_from_the_image_name(text: str, host: str) 
 
 def program_source(src: Any, **more: Any) -> Any:
     binary = {"name": "horaedb-server", "src": src, **more}
-    return source_of(binary, lambda name: str(pathlib.Path(name).absolute()), fetching_of(FETCHING))
+    return source_of(binary, lambda name: str(pathlib.Path(name).absolute()), download_settings_of(DOWNLOAD_VARIABLES))
 
 
 def test_an_archive_needs_neither_a_network_nor_skopeo(layout: Layout, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -281,6 +281,6 @@ def test_a_changed_archive_is_read_again(layout: Layout, tmp_path: pathlib.Path,
 
 def test_fetch_switches_accept_boolean_strings_and_refuse_other_values() -> None:
     with pytest.raises(Refused, match="horaedb_cluster_registry_tls_verify is neither true nor false"):
-        fetching_of({**FETCHING, "horaedb_cluster_registry_tls_verify": "perhaps"})
-    fetching = fetching_of({**FETCHING, "horaedb_cluster_registry_tls_verify": "no", "horaedb_cluster_unchecked_downloads": "true"})
+        download_settings_of({**DOWNLOAD_VARIABLES, "horaedb_cluster_registry_tls_verify": "perhaps"})
+    fetching = download_settings_of({**DOWNLOAD_VARIABLES, "horaedb_cluster_registry_tls_verify": "no", "horaedb_cluster_unchecked_downloads": "true"})
     assert (fetching.registry, fetching.unchecked) == (Registry(tls_verify=False), True)
