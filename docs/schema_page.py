@@ -31,7 +31,7 @@ horaemeta_settings:
 `horaemeta_environment` override the file.
 
 [Preflight](rules.md) compares these values with the keys of `horaedb_version` and `horaemeta_version`. The module `horaedb.cluster.config_check` checks any
-other file.
+other file. `make schema-docs` generates this page from these keys.
 
 How to read the tables:
 
@@ -60,7 +60,7 @@ def _unknown(schema: Schema) -> List[str]:
         if schema.unknown_root == "fatal"
         else "ignores every unknown key"
     )
-    return ["%s %s. Versions whose keys are known: %s." % (schema.title, behaviour, versions), ""]
+    return ["%s %s. The collection knows the keys of %s." % (schema.title, behaviour, versions), ""]
 
 
 def _tables(schema: Schema) -> Iterator[str]:
@@ -69,7 +69,7 @@ def _tables(schema: Schema) -> Iterator[str]:
 
 def _table(schema: Schema, table: Table, path: str, level: str) -> Iterator[str]:
     if path:
-        yield from ("%s [%s]" % (level, path), "", " ".join(_about(table)), "")
+        yield from ("%s [%s]" % (level, path), "", " ".join(_description(table)), "")
     keys = [node for node in table.keys.values() if isinstance(node, Key)]
     if keys:
         yield from ("| key | takes | default | environment | change | |", "|---|---|---|---|---|---|")
@@ -83,19 +83,19 @@ def _table(schema: Schema, table: Table, path: str, level: str) -> Iterator[str]
     common = set(table.keys)
     for kind, variant in table.variants.items():
         own = Table(variant.name, {name: node for name, node in variant.keys.items() if name not in common}, doc=variant.doc)
-        about = 'With %s = "%s". %s' % (table.variant, kind, " ".join(_about(variant)))
-        yield from ("#### [%s] %s" % (path, kind), "", about, "")
+        description = 'With %s = "%s". %s' % (table.variant, kind, " ".join(_description(variant)))
+        yield from ("#### [%s] %s" % (path, kind), "", description, "")
         yield from list(_table(schema, own, path, "####"))[4:]
 
 
-def _about(table: Table) -> Iterator[str]:
+def _description(table: Table) -> Iterator[str]:
     yield table.doc
     if table.array:
         yield "An array of tables."
     if table.complete:
-        yield "Once it is there, all of its keys are required."
+        yield "If you set this table, set all of its keys."
     if table.unused:
-        yield "*Read, and not used.*"
+        yield "*Has no effect.*"
     if table.open:
         yield "%s Other keys are not checked." % table.open
     if table.since:
@@ -109,13 +109,13 @@ def _row(schema: Schema, node: Key, path: str) -> str:
     if node.secret:
         doc.append("Secret.")
     if node.unused:
-        doc.append("*Read, and not used.*")
+        doc.append("*Has no effect.*")
     variable = ADDED.get(path) or written(schema.daemon).get(path)
     if variable:
         doc.append("Variable: `%s`." % variable)
     elif variable is not None:
         doc.append("Set by the collection.")
-    change = "" if node.danger == schema_keys.RESTART else node.danger
+    change = "" if node.change == schema_keys.RESTART else node.change
     environment = "`%s`" % node.env if node.env else ""
     return "| `%s` | %s | %s | %s | %s | %s |" % (node.name, _accepted_values(node), _default(node), environment, change, " ".join(doc))
 
@@ -134,9 +134,9 @@ def _accepted_values(node: Key) -> str:
         "ipv4": "IPv4 address",
         "address": "address without port",
         "meta_url": "http://host:port",
-        "urls": "URLs with commas",
+        "urls": "URLs, separated by commas",
         "trace_filter": "`off`, `error`, `warn`, `info`, `debug`, `trace`, or directives such as `info,horaedb=debug`",
-        "root_path": "path with its /",
+        "root_path": "path that begins with /",
     }
     text = type_names.get(node.type, node.type)
     if node.unit:
@@ -155,14 +155,14 @@ def _default(node: Key) -> str:
 
 def _environment(schema: Schema) -> Iterator[str]:
     if schema.environment:
-        yield from ("### Environment of %s that is no key" % schema.title, "", "| variable | takes | default | |", "|---|---|---|---|")
+        yield from ("### Environment variables of %s without a key" % schema.title, "", "| variable | takes | default | |", "|---|---|---|---|")
         for key in schema.environment.values():
             yield "| `%s` | %s | %s | %s |" % (key.name, _accepted_values(key), _default(key), key.doc)
         yield ""
 
 
 def _wrong(schema: Schema) -> Iterator[str]:
-    yield from ("### Keys of upstream's examples that are none", "", "| written | what it is | instead |", "|---|---|---|")
+    yield from ("### Invalid keys and variables of %s" % schema.title, "", "| name | problem | use instead |", "|---|---|---|")
     for pattern, explanation in {**schema.wrong, **schema.wrong_environment}.items():
         yield "| `%s` | %s | %s |" % (pattern, explanation["text"], "`%s`" % explanation["use"] if "use" in explanation else "")
     yield ""

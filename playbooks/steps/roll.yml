@@ -8,7 +8,7 @@
   vars:
     __step: {name: Restart the members, groups: [horaemeta_to_restart], role: horaemeta, tasks: restart_member}
 
-# A data node may lose its shard locks while members restart. Only its own restart restores its shards, so it has to be first.
+# A data node may lose its shard locks while members restart. Only its own restart restores its shards, so it is restarted before the other nodes.
 - ansible.builtin.import_playbook: in_parallel.yml
   vars:
     __step: {name: Order the data nodes, groups: [horaedb_to_restart], role: operation, tasks: order_nodes}

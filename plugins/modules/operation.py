@@ -78,7 +78,7 @@ attributes:
     description: Acquires no lock and reports no change. Warns if another operation has the lock.
     support: full
   idempotent:
-    description: Each step is an entry of the journal. To begin or to end twice is the same as once.
+    description: Each step is an entry of the journal. Acquiring or releasing the lock again changes nothing.
     support: partial
 seealso:
   - module: horaedb.cluster.topology_check

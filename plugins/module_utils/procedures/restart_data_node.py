@@ -48,7 +48,7 @@ def restart_data_node(context: Context, force: bool = False) -> None:
 
 def wait_for_other_nodes(context: Context) -> List[int]:
     """Wait until the rest of the cluster is healthy, and return this node's shards."""
-    # A node that is restarted later may have lost a shard until then. That is certain 10 s after the TTL of the shard's lock.
+    # A node that comes later in the roll may have lost a shard. The shard counts as lost 10 s after its lock has expired.
     later = tuple(context.play_hosts[context.play_hosts.index(context.host) + 1 :])
     timeout = max(context.horaedb.limits["ready_timeout"], *(node.lock_ttl + 2 * verify.OPENS for node in context.topology.nodes))
     cluster = context.wait_until_healthy(timeout, without=context.host, later=later)

@@ -25,7 +25,7 @@ USERS_FILE = "users.csv"
 
 
 def _file(daemon: str, process: Union[Member, Node], derived: Mapping[str, Any]) -> Tree:
-    """Return every key of the table in its order, with the value from `derived` or else from its variable."""
+    """Return the keys that schema/variables.py lists, in that order. Each value comes from `derived`, or else from the key's variable."""
     values = {**process.ports, **process.other_keys}
     values.update({row.name: getattr(process, row.field) for row in values_of_keys(daemon) if row.field})
     return from_paths({key: derived[key] if key in derived else values[variable] for key, variable in written(daemon).items()})

@@ -11,7 +11,7 @@ A file has `daemon`, `title`, `version`, and
   has its own `keys`, and may be `required`, `complete` (if it exists, all its keys are required) or `open` (the reason why unknown keys are allowed).
   `variant` names the key that selects one of `variants`; `common` has the keys of all variants. `array` has the keys of
   each entry of an array of tables.
-  `since` and `until` are versions. `danger` applies to everything below. By default a change needs a restart. With `creation` it only affects
+  `since` and `until` are versions. `change` applies to everything below. By default a change needs a restart. With `creation` it only affects
   new objects, with `never` the value can't change while there is data.
 - `unknown_root`: how the daemon reacts to an unknown key at the top level. It ignores unknown keys further down.
 - `keys_any_case`: the daemon reads HTTP-Port as http-port. `byte_order_mark`: it accepts a byte order mark.
@@ -60,7 +60,7 @@ class Key:
     secret: bool = False
     unused: bool = False
     env: str = ""
-    danger: str = RESTART
+    change: str = RESTART
     since: str = ""
     until: str = ""
 
@@ -81,7 +81,7 @@ class Table:
     variant: str = ""
     variants: Mapping[str, Table] = field(default_factory=dict)
     feature: str = ""
-    danger: str = RESTART
+    change: str = RESTART
     since: str = ""
     until: str = ""
     env: str = ""
@@ -179,25 +179,25 @@ def _raw(daemon: str, version: str) -> dict[str, Any]:
     return merge(_raw(daemon, str(data["extends"])), data) if "extends" in data else dict(data)
 
 
-def _nodes(bodies: Mapping[str, Any], danger: str) -> dict[str, Node]:
+def _nodes(bodies: Mapping[str, Any], change: str) -> dict[str, Node]:
     # A table may have a key named `type`.
-    return {name: (_key if isinstance(body.get("type"), str) else _table)(name, body, danger) for name, body in bodies.items()}
+    return {name: (_key if isinstance(body.get("type"), str) else _table)(name, body, change) for name, body in bodies.items()}
 
 
-def _key(name: str, body: Mapping[str, Any], danger: str) -> Key:
-    return Key(name=name, **{"danger": danger, **body, "choices": tuple(body.get("choices", ()))})
+def _key(name: str, body: Mapping[str, Any], change: str) -> Key:
+    return Key(name=name, **{"change": change, **body, "choices": tuple(body.get("choices", ()))})
 
 
-def _table(name: str, body: Mapping[str, Any], danger: str) -> Table:
-    rest = {"danger": danger, **body}
-    inherited_danger = rest["danger"]
+def _table(name: str, body: Mapping[str, Any], change: str) -> Table:
+    rest = {"change": change, **body}
+    inherited_change = rest["change"]
     common, entries = rest.pop("common", {}), rest.pop("array", None)
     keys = {**rest.pop("keys", {}), **(entries or {})}
     variants = {
-        kind: _table(name, {**variant, "keys": {**variant.get("keys", {}), **common}}, inherited_danger)
+        kind: _table(name, {**variant, "keys": {**variant.get("keys", {}), **common}}, inherited_change)
         for kind, variant in rest.pop("variants", {}).items()
     }
     if variants:
         tag = rest["variant"]
-        keys = {tag: {"type": "choice", "choices": list(variants), "required": True, "doc": "Which kind the table is of."}, **keys}
-    return Table(name=name, **{**rest, "keys": _nodes(keys, inherited_danger), "variants": variants, "array": entries is not None})
+        keys = {tag: {"type": "choice", "choices": list(variants), "required": True, "doc": "Selects the kind of this table."}, **keys}
+    return Table(name=name, **{**rest, "keys": _nodes(keys, inherited_change), "variants": variants, "array": entries is not None})

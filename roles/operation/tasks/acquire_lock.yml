@@ -1,5 +1,5 @@
 ---
-# Runs before a playbook changes anything. Repeated calls in the same run renew the lock. It also reads the cluster, whose etcd has the lock. The role
+# Runs before a playbook changes anything. Repeated calls in the same run renew the lock. The task also reads the state of the cluster. The role
 # preflight evaluates this state, and releases the lock if it refuses the run. Overview: plugins/module_utils/records/operation_lock.py
 - name: Acquire the operation lock and read the cluster
   horaedb.cluster.operation:

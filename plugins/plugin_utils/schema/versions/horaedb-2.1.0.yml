@@ -42,7 +42,7 @@ wrong_environment:
     text: Since 2.0 the names begin with HORAEDB_.
 
 environment:
-  HORAEDB_DEFAULT_CATALOG: {type: text, default: horaedb, danger: never, doc: Name of the default catalog. ceresdb after an upgrade from 1.x.}
+  HORAEDB_DEFAULT_CATALOG: {type: text, default: horaedb, change: never, doc: Name of the default catalog. ceresdb after an upgrade from 1.x.}
   HORAEDB_MAX_INPUT_SSTABLE_SIZE: {type: size, default: 1200MB, doc: Size limit for compaction. Larger SSTs are left alone.}
   HORAEDB_COMPACT_PICK_BY_SEQ: {type: bool, default: "true", doc: Pick files for compaction by their sequence number.}
   MALLOC_CONF: {type: text, doc: Options of jemalloc.}
@@ -52,7 +52,7 @@ keys:
     doc: Identity of the node.
     keys:
       addr:
-        {type: address, default: 127.0.0.1, env: HORAEDB_SERVER_ADDR, danger: never,
+        {type: address, default: 127.0.0.1, env: HORAEDB_SERVER_ADDR, change: never,
          doc: Address or name without a port. HoraeMeta connects to it; with grpc_port it is the node's name.}
       zone: {type: text, default: "", doc: Zone that the node reports.}
       idc: {type: text, default: "", doc: Data centre that the node reports.}
@@ -63,7 +63,7 @@ keys:
     keys:
       bind_addr: {type: ipv4, default: 127.0.0.1, doc: "Address that all ports listen on, an IPv4 literal."}
       http_port: {type: port, default: 5440, doc: "SQL over HTTP, metrics, debug pages."}
-      grpc_port: {type: port, default: 8831, danger: never, doc: "Clients and other nodes over gRPC; part of the node's name."}
+      grpc_port: {type: port, default: 8831, change: never, doc: "Clients and other nodes over gRPC; part of the node's name."}
       mysql_port: {type: port, default: 3307, doc: MySQL protocol.}
       postgresql_port: {type: port, default: 5433, doc: PostgreSQL protocol.}
       timeout: {type: duration, doc: "Timeout of a request. Not set: no timeout."}
@@ -156,7 +156,7 @@ keys:
     keys:
       level:
         {type: choice, any_case: true, choices: [trace, debug, info, warn, error, critical, trce, debg, erro, crit], default: info,
-         doc: Minimum level. HoraeDB panics at start with any other word.}
+         doc: Minimum level. HoraeDB panics at start with any other value.}
       enable_async: {type: bool, default: true, doc: Write the log in a separate thread.}
       async_channel_len: {type: uint, default: 102400, doc: Length of the queue of that thread.}
       slow_query_path: {type: text, doc: File for slow queries.}
@@ -240,19 +240,19 @@ keys:
           store_timeout: {type: duration, default: 5s, doc: Timeout of a write.}
       table_opts:
         doc: Default options of new tables.
-        danger: creation
+        change: creation
         keys:
           segment_duration: {type: duration, doc: "Time range of a segment. Not set: sampled."}
           update_mode: {type: choice, choices: [Overwrite, Append], default: Overwrite, doc: Overwrite replaces a row with the same key.}
           # 2.1.0 reads Specific, too, and panics when it prints its configuration. The strategies below are the same.
-          storage_format_hint: {type: choice, choices: [Auto], default: Auto, doc: Layout of an SST. HoraeDB panics at start with any other.}
+          storage_format_hint: {type: choice, choices: [Auto], default: Auto, doc: Layout of an SST. HoraeDB panics at start with any other value.}
           enable_ttl: {type: bool, default: true, doc: Delete old rows.}
           ttl: {type: duration, default: 7d, doc: Age at which rows are deleted.}
           arena_block_size: {type: u32, unit: bytes, default: 2097152, doc: Block size of a memtable.}
           write_buffer_size: {type: u32, unit: bytes, default: 33554432, doc: Flush a memtable of this size.}
           compaction_strategy:
             {type: choice, choices: [Default], default: Default,
-             doc: Compaction. HoraeDB panics at start with any other; set the option compaction_strategy of a table instead.}
+             doc: Compaction. HoraeDB panics at start with any other value; set the option compaction_strategy of a table instead.}
           num_rows_per_row_group: {type: uint, min: 1, default: 8192, doc: Rows in a group of an SST.}
           compression: {type: choice, choices: [Zstd, Lz4, Snappy, Uncompressed], default: Zstd, doc: Compression of an SST.}
           memtable_type: {type: choice, choices: [SkipList, Column], default: SkipList, doc: Kind of the memtable.}
@@ -270,11 +270,11 @@ keys:
           disk_cache_capacity:
             {type: size, default: 0,
              doc: "Size of the cache on disk, a multiple of disk_cache_page_size x 2^disk_cache_partition_bits. 0: off."}
-          disk_cache_page_size: {type: size, default: 2MiB, danger: creation, doc: Page size. It can't change while the directory has files.}
+          disk_cache_page_size: {type: size, default: 2MiB, change: creation, doc: Page size. It can't change while the directory has files.}
           disk_cache_partition_bits: {type: uint, max: 63, default: 4, doc: Number of partitions as a power of two.}
           object_store:
             doc: "Storage of SSTs. All nodes of a cluster use the same bucket and prefix, and no other cluster uses them."
-            danger: never
+            change: never
             variant: type
             common: &store_common
               max_retries: {type: uint, default: 3, doc: Retries after a failure.}
@@ -313,7 +313,7 @@ keys:
       wal:
         doc: "Write-ahead log. The file always has this table, because the release build lacks the default type."
         required: true
-        danger: never
+        change: never
         variant: type
         common:
           disable_data: {type: bool, default: false, doc: Don't log rows.}
@@ -363,7 +363,7 @@ keys:
                     doc: Creation and deletion of topics.
                     keys:
                       create_replication_factor:
-                        {type: uint, min: 1, default: 1, danger: creation,
+                        {type: uint, min: 1, default: 1, change: creation,
                          doc: "Replicas of a topic. With 1, rows are lost with a broker."}
                       create_max_wait_ms: {type: uint, unit: ms, default: 5000, doc: Timeout of a creation.}
                       delete_max_wait_ms: {type: uint, unit: ms, default: 5000, doc: Timeout of a deletion.}
@@ -407,8 +407,8 @@ keys:
               data_namespace:
                 doc: Options for the rows.
                 keys: &obkv_namespace
-                  shard_num: {type: uint, min: 1, default: 512, danger: creation, doc: Number of tables. It can't change later.}
-                  meta_shard_num: {type: uint, min: 1, default: 128, danger: creation, doc: Number of metadata tables. It can't change later.}
+                  shard_num: {type: uint, min: 1, default: 512, change: creation, doc: Number of tables. It can't change later.}
+                  meta_shard_num: {type: uint, min: 1, default: 128, change: creation, doc: Number of metadata tables. It can't change later.}
                   init_scan_timeout: {type: duration, default: 10s, doc: Timeout of the initial scan.}
                   init_scan_batch_size: {type: uint, min: 1, default: 100, doc: Records in a batch of the scan.}
                   bucket_create_parallelism: {type: uint, min: 1, default: 32, doc: Number of tables that are created in parallel.}
@@ -416,8 +416,8 @@ keys:
               meta_namespace:
                 doc: Options for the manifest.
                 keys:
-                  shard_num: {type: uint, min: 1, default: 512, danger: creation, doc: Number of tables. It can't change later.}
-                  meta_shard_num: {type: uint, min: 1, default: 128, danger: creation, doc: Number of metadata tables. It can't change later.}
+                  shard_num: {type: uint, min: 1, default: 512, change: creation, doc: Number of tables. It can't change later.}
+                  meta_shard_num: {type: uint, min: 1, default: 128, change: creation, doc: Number of metadata tables. It can't change later.}
                   init_scan_timeout: {type: duration, default: 10s, doc: Timeout of the initial scan.}
                   init_scan_batch_size: {type: uint, min: 1, default: 100, doc: Records in a batch of the scan.}
                   bucket_create_parallelism: {type: uint, min: 1, default: 32, doc: Number of tables that are created in parallel.}
@@ -485,7 +485,7 @@ keys:
             required: true
             keys:
               cluster_name:
-                {type: text, required: true, filled: true, default: "", env: CLUSTER_NAME, danger: never,
+                {type: text, required: true, filled: true, default: "", env: CLUSTER_NAME, change: never,
                  doc: Cluster to join. HoraeDB panics if it is empty or HoraeMeta doesn't have it.}
               meta_addr:
                 {type: meta_url, required: true, default: "127.0.0.1:8080", env: HORAEMETA_SERVER_ADDR,
@@ -500,7 +500,7 @@ keys:
             keys:
               server_addrs: {type: texts, filled: true, default: ["127.0.0.1:2379"], env: ETCD_ADDRS, doc: Addresses of etcd as host:port.}
               root_path:
-                {type: root_path, default: /horaedb, danger: never,
+                {type: root_path, default: /horaedb, change: never,
                  doc: Same value as HoraeMeta's storage-root-path. Otherwise failover doesn't work.}
               connect_timeout: {type: duration, default: 5s, doc: Timeout of a connection attempt.}
               shard_lock_lease_ttl_sec: {type: uint, unit: s, min: 15, default: 30, doc: Time to live of a shard lock.}
@@ -510,8 +510,8 @@ keys:
                  doc: "Reacquire the node's own locks at once after a restart, before they expire."}
               tls:
                 doc: >-
-                  TLS of both sides, for addresses of proxies of your own that speak it: HoraeMeta's etcd doesn't. All three files are read; addresses may not
-                  begin with http://.
+                  Mutual TLS. HoraeMeta's etcd has no TLS, so it needs your own proxy. All three files are required, and the addresses must not begin
+                  with http://.
                 keys:
                   enable: {type: bool, default: false, doc: Turn it on.}
                   domain: {type: text, doc: Domain name in etcd's certificate.}

@@ -25,14 +25,14 @@ keys:
     keys:
       level:
         {type: choice, any_case: true, choices: [debug, info, warn, error, dpanic, panic, fatal], default: info, env: LEVEL,
-         doc: Minimum level. HoraeMeta panics at start with any other word.}
+         doc: Minimum level. HoraeMeta panics at start with any other value.}
       file: {type: text, default: stdout, doc: Output.}
   etcd-log:
     doc: Log of the embedded etcd.
     keys:
       level:
         {type: choice, any_case: true, choices: [debug, info, warn, error, dpanic, panic, fatal], default: info, env: LEVEL,
-         doc: Minimum level. HoraeMeta panics at start with any other word.}
+         doc: Minimum level. HoraeMeta panics at start with any other value.}
       file: {type: text, default: stdout, unused: true, doc: Output. etcd always logs to etcd.log in data-dir.}
   flow-limiter:
     doc: Rate limit for requests.
@@ -40,7 +40,7 @@ keys:
       enable: {type: bool, default: true, env: FLOW_LIMITER_ENABLE, doc: Turn it on.}
       limit: {type: int, min: 1, default: 10000, env: FLOW_LIMITER_LIMIT, doc: Requests per second.}
       burst: {type: int, min: 1, default: 100000, env: FLOW_LIMITER_BURST, doc: Maximum burst of requests.}
-  enable-embed-etcd: {type: bool, default: true, env: ENABLE_EMBED_ETCD, danger: never, doc: Run the embedded etcd. This collection supports true only.}
+  enable-embed-etcd: {type: bool, default: true, env: ENABLE_EMBED_ETCD, change: never, doc: Run the embedded etcd. This collection supports true only.}
   etcd-ca-cert-path: {type: text, default: "", env: ETCD_CA_CERT_PATH, doc: CA certificate for an external etcd.}
   etcd-key-path: {type: text, default: "", env: ETCD_KEY_PATH, doc: Key for an external etcd.}
   etcd-cert-path: {type: text, default: "", env: ETCD_CERT_PATH, doc: Certificate for an external etcd.}
@@ -62,17 +62,17 @@ keys:
   node-name: {type: text, filled: true, default: horaemeta-<hostname>, env: NODE_NAME, doc: Name of the member in etcd.}
   addr: {type: text, filled: true, default: 127.0.0.1, env: ADDR, doc: Address of this host.}
   data-dir:
-    {type: text, filled: true, default: /tmp/horaemeta, env: DATA_DIR, danger: never,
+    {type: text, filled: true, default: /tmp/horaemeta, env: DATA_DIR, change: never,
      doc: Data directory. A reboot empties the default.}
-  storage-root-path: {type: root_path, default: /horaedb, env: STORAGE_ROOT_PATH, danger: never, doc: Same value as HoraeDB's root_path.}
+  storage-root-path: {type: root_path, default: /horaedb, env: STORAGE_ROOT_PATH, change: never, doc: Same value as HoraeDB's root_path.}
   initial-cluster:
-    {type: text, filled: true, default: "<node-name>=http://0.0.0.0:2380", env: INITIAL_CLUSTER, danger: creation,
+    {type: text, filled: true, default: "<node-name>=http://0.0.0.0:2380", env: INITIAL_CLUSTER, change: creation,
      doc: "All members as name=peer URL, separated by commas."}
   initial-cluster-state:
-    {type: choice, choices: [new, existing], default: new, env: INITIAL_CLUSTER_STATE, danger: creation,
+    {type: choice, choices: [new, existing], default: new, env: INITIAL_CLUSTER_STATE, change: creation,
      doc: Create a cluster or join one.}
   initial-cluster-token:
-    {type: text, default: horaemeta-cluster, env: INITIAL_CLUSTER_TOKEN, danger: creation,
+    {type: text, default: horaemeta-cluster, env: INITIAL_CLUSTER_TOKEN, change: creation,
      doc: Distinguishes clusters while they are created.}
   tick-interval-ms: {type: int, unit: ms, min: 1, default: 500, env: TICK_INTERVAL_MS, doc: Heartbeat interval of etcd.}
   election-timeout-ms: {type: int, unit: ms, min: 1, default: 3000, env: ELECTION_TIMEOUT_MS, doc: Election timeout of etcd.}
@@ -85,24 +85,24 @@ keys:
   max-ops-per-txn: {type: int, min: 1, default: 32, env: MAX_OPS_PER_TXN, doc: Maximum number of operations in a transaction.}
   id-allocator-step: {type: int, min: 1, default: 20, env: ID_ALLOCATOR_STEP, doc: Number of IDs that are allocated at once.}
   default-cluster-name:
-    {type: text, filled: true, default: defaultCluster, env: DEFAULT_CLUSTER_NAME, danger: creation,
+    {type: text, filled: true, default: defaultCluster, env: DEFAULT_CLUSTER_NAME, change: creation,
      doc: Name of the cluster that the first leader creates.}
   default-cluster-node-count:
-    {type: int, min: 1, default: 2, env: DEFAULT_CLUSTER_NODE_COUNT, danger: creation,
+    {type: int, min: 1, default: 2, env: DEFAULT_CLUSTER_NODE_COUNT, change: creation,
      doc: "Number of data nodes that must register before HoraeMeta assigns shards. With static topology, the exact number of data nodes."}
-  default-cluster-shard-total: {type: int, min: 1, default: 8, env: DEFAULT_CLUSTER_SHARD_TOTAL, danger: creation, doc: Number of shards.}
+  default-cluster-shard-total: {type: int, min: 1, default: 8, env: DEFAULT_CLUSTER_SHARD_TOTAL, change: creation, doc: Number of shards.}
   enable-schedule: {type: bool, default: true, env: ENABLE_SCHEDULE, doc: Run the scheduler.}
   topology-type:
-    {type: choice, choices: [static, dynamic], default: static, env: TOPOLOGY_TYPE, danger: creation,
+    {type: choice, choices: [static, dynamic], default: static, env: TOPOLOGY_TYPE, change: creation,
      doc: "Keep shards on their data nodes, or move them. HoraeMeta exits with code 0 for any other value."}
   procedure-executing-batch-size:
-    {type: u32, min: 1, default: 4294967295, env: PROCEDURE_EXECUTING_BATCH_SIZE, danger: creation,
+    {type: u32, min: 1, default: 4294967295, env: PROCEDURE_EXECUTING_BATCH_SIZE, change: creation,
      doc: Number of shards that are processed in a batch.}
   client-urls: {type: urls, default: "http://0.0.0.0:2379", env: CLIENT_URLS, doc: "Listen address of etcd and gRPC, without TLS."}
   advertise-client-urls:
     {type: urls, default: "http://0.0.0.0:2379", env: ADVERTISE_CLIENT_URLS,
      doc: "Address of client-urls for other hosts. With 0.0.0.0 or IPv6, requests can't be forwarded to the leader."}
   peer-urls: {type: urls, default: "http://0.0.0.0:2380", env: PEER_URLS, doc: Listen address for the other members' etcd.}
-  advertise-peer-urls: {type: urls, default: "http://0.0.0.0:2380", env: ADVERTISE_PEER_URLS, danger: never, doc: Address of peer-urls for the other members.}
+  advertise-peer-urls: {type: urls, default: "http://0.0.0.0:2380", env: ADVERTISE_PEER_URLS, change: never, doc: Address of peer-urls for the other members.}
   http-port: {type: port, default: 8080, env: HTTP_PORT, doc: "HTTP API, without authentication. All members need the same port."}
   grpc-port: {type: port, default: 2379, env: GRPC_PORT, doc: "gRPC port without the embedded etcd. With it, gRPC uses the client URL."}

@@ -86,7 +86,7 @@ def test_every_key_is_documented_and_accepts_its_own_default(daemon: str) -> Non
     unusable = {"meta_addr", "cluster_name"}
     for path, node in load(daemon, "2.1.0").paths.items():
         assert node.doc.endswith("."), path
-        assert node.danger in (schema_keys.RESTART, schema_keys.CREATION, schema_keys.NEVER), path
+        assert node.change in (schema_keys.RESTART, schema_keys.CREATION, schema_keys.NEVER), path
         if isinstance(node, Key):
             assert values.describe_type(node)
             assert node.default is UNSET or node.name in unusable or values.fits(node, node.default), path
