@@ -94,6 +94,7 @@ class ActionModule(ActionBase):
             )
         [(text, source_hosts)] = hosts_by_source.items()
         try:
-            return source_of(json.loads(text), lambda path: on_controller(path, self._find_needle), download_settings_of(reader.of(source_hosts[0], DOWNLOAD_VARIABLES)))
+            settings = download_settings_of(reader.of(source_hosts[0], DOWNLOAD_VARIABLES))
+            return source_of(json.loads(text), lambda path: on_controller(path, self._find_needle), settings)
         except Refused as refused:
             raise Refused("%s It is set by %s_binary and %s_checksum." % (refused, role, role)) from None

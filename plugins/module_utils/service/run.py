@@ -108,7 +108,7 @@ def _carry_out(
     transaction = Transaction(
         host=host,
         desired=desired,
-        found=host_state,
+        host_state=host_state,
         waits=Waits(options["ready_timeout"], options["rollback_timeout"], options["min_age"], options["crashes"], options["lines"]),
         new_watch=lambda: Watch(host, desired.layout, options.get("log") or "", redactor),
         new_wait=lambda: _until_ready(options),

@@ -60,7 +60,7 @@ def script(daemon: str, unit: str, config: str) -> str:
 
 @dataclass(frozen=True)
 class InstalledDaemon:
-    """An installed daemon. Unknown values are empty. `environment`: from the process, or else from its unit. `unit_variables`: names of the unit's variables."""
+    """An installed daemon. Unknown values are empty. `environment`: from the process, or else from its unit. `unit_variables`: the names in its unit."""
 
     config: str = ""
     text: str = ""
