@@ -26,7 +26,7 @@
       ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: snapshot}
 
     - name: Show the name of the snapshot
-      horaedb.cluster.show: {text: "Saved {{ horaemeta_snapshot.snapshot }} on {{ inventory_hostname }}"}
+      horaedb.cluster.show: {text: "Saved the metadata, without rows, in {{ horaemeta_snapshot.snapshot }} on {{ inventory_hostname }}"}
       when: not ansible_check_mode
 
     # Only hosts with a snapshot are left in this play.

@@ -257,7 +257,7 @@ def _drift_findings(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
 def _snapshot_findings(
     snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: Mapping[str, Optional[HostStatus]], now: datetime
 ) -> Iterator[StatusFinding]:
-    remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups."
+    remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups. The rows need horaedb.cluster.backup_data."
     if snapshot is None and not has_leader:
         message = "without a leader, the time of the last metadata backup can't be read"
         yield StatusFinding(WARNING, None, message, _snapshot_places(host_states), "snapshot")
