@@ -195,10 +195,8 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
         named = "the source %s doesn't exist, and " % wanted if wanted and wanted != "newest" else ""
         reason = "%sno member has a database or a snapshot to restore from. No host has been touched." % named
         return {"host": "", "path": "", "refusal": reason + " Name a snapshot on the controller with -e horaemeta_restore_from=PATH"}
-    lines = [
-        "  -e horaemeta_restore_from=%s    revision %d, %d keys, written %s" % (name, source["revision"], source["keys"], source["changed"])
-        for name, (_host, source) in names.items()
-    ]
+    line = "  -e horaemeta_restore_from=%(name)s    this member's %(kind)s, revision %(revision)d, %(keys)d keys, written %(changed)s"
+    lines = [line % dict(source, name=name) for name, (_host, source) in names.items()]
     other_options = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"
     # The journal keeps only the first line.
     headline = "%s. No host has been touched." % problem

@@ -236,7 +236,8 @@ def test_the_restore_source_is_the_newest_or_the_named_source(restore_from: Any,
     hostvars = {"m1": {"sources_result": {"sources": [old]}}, "m2": {"sources_result": {"sources": [new]}}}
     choice = FILTERS["metadata_source"](["m1", "m2"], hostvars, "sources_result", restore_from)
     if source is None:
-        assert choice["refusal"].index("restore_from=m2 ") < choice["refusal"].index("restore_from=m1:/backups/old ")
+        positions = [choice["refusal"].index(text) for text in ("restore_from=m2 ", "database", "restore_from=m1:/backups/old ", "snapshot")]
+        assert positions == sorted(positions)
     else:
         assert (choice["host"], choice["path"], choice["refusal"]) == (*source, "")
 
