@@ -50,5 +50,5 @@
 
     # horaedb_cluster_status_fail selects the findings that fail the run: problem, warning or never.
     - name: Fail because of the findings
-      ansible.builtin.fail: {msg: "The cluster has findings. They are listed with their remedies below the tables."}
+      ansible.builtin.fail: {msg: "The cluster has findings. The status above lists them with their remedies."}
       run_once: true

@@ -125,7 +125,7 @@ class JournalEntry:
         duration = ""
         if self.ended:
             duration = " after %.0f s" % (time_of(self.ended) - time_of(self.operation.since)).total_seconds()
-        step = self.steps[-1].name if self.steps else "its checks"
+        step = self.steps[-1].name if self.steps else "the initial checks"
         descriptions = {OK: "ok", RUNNING: "running: %s" % step, INTERRUPTED: "interrupted during: %s" % step, FAILED: "FAILED during: %s" % step}
         title = "%s by %s on %s" % (self.operation.what, self.operation.who, self.operation.controller)
         lines = ["%s  %s  %s%s" % (self.operation.since, title, descriptions.get(self.result, self.result), duration)]
