@@ -194,7 +194,8 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
     if not names:
         named = "the source %s doesn't exist, and " % wanted if wanted and wanted != "newest" else ""
         reason = "%sno member has a database or a snapshot to restore from. No host has been touched." % named
-        return {"host": "", "path": "", "refusal": reason + " Name a snapshot on the controller with -e horaemeta_restore_from=PATH"}
+        last_copy = "After an earlier restore, you can also fetch the file `restored` from a member's horaemeta_snapshot_dir."
+        return {"host": "", "path": "", "refusal": "%s Name a snapshot on the controller with -e horaemeta_restore_from=PATH. %s" % (reason, last_copy)}
     line = "  -e horaemeta_restore_from=%(name)s    this member's %(kind)s, revision %(revision)d, %(keys)d keys, written %(changed)s"
     lines = [line % dict(source, name=name) for name, (_host, source) in names.items()]
     other_options = "  -e horaemeta_restore_from=newest    the first of these\n  -e horaemeta_restore_from=PATH    a snapshot on the controller"

@@ -274,7 +274,7 @@ def _snapshot_places(host_states: Mapping[str, Optional[HostStatus]]) -> str:
     if not newest:
         return "No snapshot was found on the members that could be checked. Look for a copy on the controller."
     name, host, folder = max(newest)
-    return "The last snapshot file is %s:%s. horaedb.cluster.restore lists all sources, the best one first." % (host, os.path.join(folder, name))
+    return "The last snapshot file is %s:%s. horaedb.cluster.restore lists the members' sources, the best one first." % (host, os.path.join(folder, name))
 
 
 def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: Mapping[str, Optional[HostStatus]]) -> str:

@@ -285,7 +285,7 @@ def test_without_member_sources_the_refusal_suggests_a_controller_path(restore_f
     """`newest` must be neither treated as a file name nor suggested if there are no sources."""
     choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": []}}}, "sources_result", restore_from)
     assert choice["path"] == "" and "no member has" in choice["refusal"] and ("m1" in choice["refusal"]) == (restore_from == "m1")
-    assert "restore_from=PATH" in choice["refusal"] and "newest" not in choice["refusal"]
+    assert "restore_from=PATH" in choice["refusal"] and "`restored`" in choice["refusal"] and "newest" not in choice["refusal"]
     assert FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": []}}}, "sources_result", "/srv/copy")["path"] == "/srv/copy"
 
 
