@@ -2,7 +2,9 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Carry out a plan, and return to the previous generation if the service doesn't get ready.
+"""Install a generation on the host and start it. Return to the previous generation if the service doesn't get ready.
+
+Transaction._run_step lists the steps in their order. A plan has only those that the host needs.
 
 A run may be killed after any step, and the next run's plan then completes the work. So no step undoes its work in a
 `finally`, and every directory with a final name under generations/ is complete.
@@ -51,7 +53,7 @@ class RolledBack(Failure):
 
 
 @dataclass(frozen=True)
-class Waits:
+class Limits:
     """Time limits in seconds, the number of crashes that counts as a failure, and the number of log records in messages."""
 
     ready: float
@@ -66,7 +68,7 @@ class Transaction:
     host: Host
     desired: Desired
     host_state: ServiceFacts
-    waits: Waits
+    limits: Limits
     new_watch: Callable[[], Watch]
     new_wait: Callable[[], Optional[Wait]]
     start_after: Optional[Wait] = None
@@ -94,25 +96,25 @@ class Transaction:
 
     def _run_step(self, step: Step) -> None:
         actions: Dict[StepKind, Callable[[str], None]] = {
-            StepKind.CLEAN: self.host.remove,
-            StepKind.RECORD: self._record_outside_files,
-            StepKind.OUTSIDE: self._write_outside_file,
-            StepKind.FORGET: self._remove_outside_file,
-            StepKind.OWN: self._set_owner,
-            StepKind.DISTRUST: self._mark_process_stale,
-            StepKind.IMAGE: self._fetch_image,
+            StepKind.REMOVE_LEFTOVER: self.host.remove,
+            StepKind.RECORD_OUTSIDE_FILES: self._record_outside_files,
+            StepKind.WRITE_OUTSIDE_FILE: self._write_outside_file,
+            StepKind.REMOVE_OUTSIDE_FILE: self._remove_outside_file,
+            StepKind.SET_OWNER: self._set_owner,
+            StepKind.MARK_STALE: self._mark_process_stale,
+            StepKind.FETCH_IMAGE: self._fetch_image,
             StepKind.STAGE: self._stage,
-            StepKind.CORRECT: self._correct_file,
-            StepKind.LINK: self._create_link,
-            StepKind.SELECT: self._link_staged,
-            StepKind.UNSELECT: self._unlink_staged,
-            StepKind.AGE: self._wait_for_min_age,
-            StepKind.SWITCH: self._write_unit,
+            StepKind.CORRECT_FILE: self._correct_file,
+            StepKind.CREATE_LINK: self._create_link,
+            StepKind.LINK_STAGED: self._link_staged,
+            StepKind.UNLINK_STAGED: self._unlink_staged,
+            StepKind.WAIT_FOR_MIN_AGE: self._wait_for_min_age,
+            StepKind.WRITE_UNIT: self._write_unit,
             StepKind.ENABLE: self._enable,
             StepKind.RELOAD: self._reload,
             StepKind.RESTART: self._restart,
-            StepKind.READY: self._wait_until_ready,
-            StepKind.SETTLE: self._make_current,
+            StepKind.WAIT_UNTIL_READY: self._wait_until_ready,
+            StepKind.MAKE_CURRENT: self._make_current,
             StepKind.PRUNE: self._prune,
         }
         actions[step.kind](step.arg)
@@ -267,7 +269,7 @@ class Transaction:
     # The service
 
     def _wait_for_min_age(self, _arg: str) -> None:
-        remaining = self.waits.min_age - (self.host.monotonic() - self.host_state.service.started)
+        remaining = self.limits.min_age - (self.host.monotonic() - self.host_state.service.started)
         if remaining > 0:
             self.host.sleep(remaining)
 
@@ -284,7 +286,7 @@ class Transaction:
         if verb == "restart":
             refuse_an_orphan(self.host, self.desired.layout)
         elif self.start_after:
-            self._missing_service = wait(self.start_after.poll, self.waits.ready, _INTERVAL, clock=self.host).missing or ""
+            self._missing_service = wait(self.start_after.poll, self.limits.ready, _INTERVAL, clock=self.host).missing or ""
             # After a boot, systemd may have started it in the meantime.
             if inspect.service(self.host, self.desired.layout).running == self.desired.generation:
                 return
@@ -295,7 +297,7 @@ class Transaction:
 
     def _wait_until_ready(self, _arg: str) -> None:
         self._watch = self._watch or self.new_watch()
-        self._watch.until_ready(self.desired.generation, self.new_wait(), self.waits.ready, self.waits.crashes, self._restarted)
+        self._watch.until_ready(self.desired.generation, self.new_wait(), self.limits.ready, self.limits.crashes, self._restarted)
 
     def _make_current(self, _arg: str) -> None:
         former = self.host_state.current
@@ -310,9 +312,9 @@ class Transaction:
     def _roll_back(self, error: Exception) -> NoReturn:
         message = "%s: generation %s: %s." % (self.desired.name, self.desired.generation, error)
         if self._missing_service:
-            message += " A service that it needs was missing for %g s before its start: %s." % (self.waits.ready, self._missing_service)
+            message += " A service that it needs was missing for %g s before its start: %s." % (self.limits.ready, self._missing_service)
         if self._watch:
-            tail = self._watch.log_tail(self.waits.lines)
+            tail = self._watch.log_tail(self.limits.lines)
             message += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
         former = self._generation_in_other_directory or self.host_state.current
         if former == self.desired.generation:
@@ -368,7 +370,7 @@ class Transaction:
             self._restarted = True
             watch = self.new_watch()
             self._systemctl("restart", "--no-block")
-            watch.until_ready(former, self.new_wait(), self.waits.rollback, self.waits.crashes, True)
+            watch.until_ready(former, self.new_wait(), self.limits.rollback, self.limits.crashes, True)
 
     def _stop_without_rollback(self) -> str:
         layout = self.desired.layout

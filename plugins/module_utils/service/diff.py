@@ -21,7 +21,7 @@ _HIDDEN = "# (the difference is in a masked value)\n"
 def diff(host: Host, desired: Desired, host_state: ServiceFacts, steps: Sequence[Step], redactor: Redactor) -> List[Dict[str, str]]:
     """Return one entry for each file that is written, one for the binary and one for the service."""
     kinds = {step.kind for step in steps}
-    entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.kind is StepKind.OUTSIDE]
+    entries = [_outside(host, desired, step.arg, redactor) for step in steps if step.kind is StepKind.WRITE_OUTSIDE_FILE]
     base = _base(desired, host_state)
     if StepKind.STAGE in kinds or any(d.kind != "attributes" for d in host_state.damage):
         entries += _texts(host, desired, base, redactor)
@@ -81,9 +81,9 @@ def _service(desired: Desired, host_state: ServiceFacts, kinds: Set[StepKind]) -
     running = ("running generation %s" % service.running) if service.up else "not running"
     after = "running generation %s" % desired.generation if StepKind.RESTART in kinds else running
     staged = host_state.staged
-    if StepKind.SELECT in kinds:
+    if StepKind.LINK_STAGED in kinds:
         staged = desired.generation
-    elif kinds & {StepKind.SETTLE, StepKind.UNSELECT}:
+    elif kinds & {StepKind.MAKE_CURRENT, StepKind.UNLINK_STAGED}:
         staged = None
     return [_entry(desired.layout.service, running + _waiting(host_state.staged), after + _waiting(staged))]
 

@@ -93,27 +93,27 @@ class ServiceFacts:
 
 
 class StepKind(str, enum.Enum):
-    """The kinds of steps. apply.py carries out CLEAN to PRUNE, and remove.py the last four and some of the others."""
+    """The kinds of steps. apply.py carries out those up to PRUNE, and remove.py the steps of a stop or a removal."""
 
-    CLEAN = "clean"
-    RECORD = "record"
-    OUTSIDE = "outside"
-    FORGET = "forget"
-    OWN = "own"
-    DISTRUST = "distrust"
-    IMAGE = "image"
+    REMOVE_LEFTOVER = "remove_leftover"
+    RECORD_OUTSIDE_FILES = "record_outside_files"
+    WRITE_OUTSIDE_FILE = "write_outside_file"
+    REMOVE_OUTSIDE_FILE = "remove_outside_file"
+    SET_OWNER = "set_owner"
+    MARK_STALE = "mark_stale"
+    FETCH_IMAGE = "fetch_image"
     STAGE = "stage"
-    CORRECT = "correct"
-    LINK = "link"
-    SELECT = "select"
-    UNSELECT = "unselect"
-    AGE = "age"
-    SWITCH = "switch"
+    CORRECT_FILE = "correct_file"
+    CREATE_LINK = "create_link"
+    LINK_STAGED = "link_staged"
+    UNLINK_STAGED = "unlink_staged"
+    WAIT_FOR_MIN_AGE = "wait_for_min_age"
+    WRITE_UNIT = "write_unit"
     ENABLE = "enable"
     RELOAD = "reload"
     RESTART = "restart"
-    READY = "ready"
-    SETTLE = "settle"
+    WAIT_UNTIL_READY = "wait_until_ready"
+    MAKE_CURRENT = "make_current"
     PRUNE = "prune"
     STOP = "stop"
     DISABLE = "disable"
@@ -131,7 +131,9 @@ class Step:
 
 
 # Steps that change the service. If one of them fails, the transaction is rolled back.
-ACTIVATION = frozenset((StepKind.AGE, StepKind.SWITCH, StepKind.ENABLE, StepKind.RELOAD, StepKind.RESTART, StepKind.READY, StepKind.SETTLE))
+ACTIVATION = frozenset(
+    (StepKind.WAIT_FOR_MIN_AGE, StepKind.WRITE_UNIT, StepKind.ENABLE, StepKind.RELOAD, StepKind.RESTART, StepKind.WAIT_UNTIL_READY, StepKind.MAKE_CURRENT)
+)
 
 
 def stale(desired: Desired, host_state: ServiceFacts) -> bool:
@@ -153,57 +155,57 @@ def plan(desired: Desired, host_state: ServiceFacts, state: str, force: bool = F
 
 
 def _outside_steps(desired: Desired, host_state: ServiceFacts) -> List[Step]:
-    steps = [Step(StepKind.CLEAN, "remove %s, left over from an interrupted run" % path, path) for path in host_state.leftovers]
+    steps = [Step(StepKind.REMOVE_LEFTOVER, "remove %s, left over from an interrupted run" % path, path) for path in host_state.leftovers]
     if not host_state.recorded:
-        steps.append(Step(StepKind.RECORD, "record the files outside of %s" % desired.root))
+        steps.append(Step(StepKind.RECORD_OUTSIDE_FILES, "record the files outside of %s" % desired.root))
     # A sysusers.d file creates the group that owns everything else.
     ranked = sorted(desired.outside, key=lambda f: f.apply != "sysusers")
     wrong = {d.name: d for d in host_state.outside}
     for file in ranked:
         if file.path in wrong:
-            steps.append(Step(StepKind.OUTSIDE, "%s %s" % (_verb(wrong[file.path]), file.path), file.path))
-    steps += [Step(StepKind.FORGET, "remove %s, which is no longer needed" % path, path) for path in host_state.unwanted]
+            steps.append(Step(StepKind.WRITE_OUTSIDE_FILE, "%s %s" % (_verb(wrong[file.path]), file.path), file.path))
+    steps += [Step(StepKind.REMOVE_OUTSIDE_FILE, "remove %s, which is no longer needed" % path, path) for path in host_state.unwanted]
     if not host_state.root_ok:
-        steps.append(Step(StepKind.OWN, "set owner and mode of %s and of its generation" % desired.root))
+        steps.append(Step(StepKind.SET_OWNER, "set owner and mode of %s and of its generation" % desired.root))
     return steps
 
 
 def _generation_steps(desired: Desired, host_state: ServiceFacts) -> List[Step]:
     steps = []
     if desired.image and not host_state.image:
-        steps.append(Step(StepKind.IMAGE, "fetch the image %s with %s" % (desired.image.reference, desired.image.engine)))
+        steps.append(Step(StepKind.FETCH_IMAGE, "fetch the image %s with %s" % (desired.image.reference, desired.image.engine)))
     if desired.generation not in host_state.generations:
         steps.append(Step(StepKind.STAGE, "stage generation %s" % desired.generation))
     else:
         # Record this before the correction. After an interruption nothing else would show that the process may have read the edited file.
         if edited(desired, host_state) and host_state.service.running == desired.generation and host_state.trusted:
-            steps.append(Step(StepKind.DISTRUST, "note that the running process may have read a file edited by hand"))
-        steps += [Step(StepKind.CORRECT, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in host_state.damage]
-    return steps + [Step(StepKind.LINK, "link %s" % path, path) for path in host_state.links]
+            steps.append(Step(StepKind.MARK_STALE, "note that the running process may have read a file edited by hand"))
+        steps += [Step(StepKind.CORRECT_FILE, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in host_state.damage]
+    return steps + [Step(StepKind.CREATE_LINK, "link %s" % path, path) for path in host_state.links]
 
 
 def _service_steps(desired: Desired, host_state: ServiceFacts, state: str, force: bool) -> List[Step]:
     service, generation = host_state.service, desired.generation
     replaced = host_state.unit != desired.unit or service.needs_reload
-    switch = [Step(StepKind.SWITCH, "switch %s to generation %s" % (desired.layout.unit, generation))] if replaced else []
+    switch = [Step(StepKind.WRITE_UNIT, "switch %s to generation %s" % (desired.layout.unit, generation))] if replaced else []
     enable = [] if service.enabled else [Step(StepKind.ENABLE, "enable %s" % desired.layout.service)]
     reload = [Step(StepKind.RELOAD, "reload systemd")]
-    ready = [Step(StepKind.READY, "wait until %s is ready" % desired.name), Step(StepKind.SETTLE, "make %s current" % generation)]
+    ready = [Step(StepKind.WAIT_UNTIL_READY, "wait until %s is ready" % desired.name), Step(StepKind.MAKE_CURRENT, "make %s current" % generation)]
     in_place = switch + enable + (reload if switch or enable else [])
 
     if not service.up:
         return in_place + [Step(StepKind.RESTART, "start %s" % desired.layout.service, "start")] + ready
     if stale(desired, host_state) or (force and state == RESTARTED):
         if state == RESTARTED:
-            age = Step(StepKind.AGE, "wait until the process is old enough to be restarted")
+            age = Step(StepKind.WAIT_FOR_MIN_AGE, "wait until the process is old enough to be restarted")
             return [age] + in_place + [Step(StepKind.RESTART, "restart %s" % desired.layout.service, "restart")] + ready
         if service.running == generation or generation_of(host_state.unit) == generation:
             return in_place
-        select = Step(StepKind.SELECT, "stage %s for the next restart; the process is left alone" % generation, generation)
+        select = Step(StepKind.LINK_STAGED, "stage %s for the next restart; the process is left alone" % generation, generation)
         return enable + (reload if enable else []) + ([] if host_state.staged == generation else [select])
     if host_state.current != generation:
         return in_place + ready
-    unselect = [] if host_state.staged is None else [Step(StepKind.UNSELECT, "drop the staged generation %s" % host_state.staged)]
+    unselect = [] if host_state.staged is None else [Step(StepKind.UNLINK_STAGED, "drop the staged generation %s" % host_state.staged)]
     return in_place + unselect
 
 
@@ -212,7 +214,7 @@ def _prune_steps(desired: Desired, host_state: ServiceFacts, steps: List[Step], 
     if not steps:
         return []
     used = {host_state.current, desired.generation}
-    if not any(step.kind is StepKind.SETTLE for step in steps):
+    if not any(step.kind is StepKind.MAKE_CURRENT for step in steps):
         used |= {host_state.previous, host_state.staged, host_state.service.running, generation_of(host_state.unit)}
     spare = [g for g in host_state.generations if g not in used]
     return [Step(StepKind.PRUNE, "remove generation %s" % g, g) for g in spare[: max(0, len(spare) - keep)]]

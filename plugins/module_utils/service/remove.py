@@ -24,12 +24,12 @@ def stop_plan(layout: Layout, service: Service, at_boot: bool = True) -> Tuple[S
     stop = _stop(layout, service)
     if service.enabled and not at_boot:
         stop = (Step(StepKind.DISABLE, "disable %s" % layout.service), *stop)
-    return (Step(StepKind.AGE, "wait until the process is old enough to be stopped"), *stop) if service.up else stop
+    return (Step(StepKind.WAIT_FOR_MIN_AGE, "wait until the process is old enough to be stopped"), *stop) if service.up else stop
 
 
 def rerun_plan(layout: Layout, service: Service) -> Tuple[Step, ...]:
     restart = (Step(StepKind.RESTART, "restart %s as it runs" % layout.service),)
-    return (Step(StepKind.AGE, "wait until the process is old enough to be restarted"), *restart) if service.up else restart
+    return (Step(StepKind.WAIT_FOR_MIN_AGE, "wait until the process is old enough to be restarted"), *restart) if service.up else restart
 
 
 def _stop(layout: Layout, service: Service) -> Tuple[Step, ...]:
@@ -52,7 +52,7 @@ def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Ou
     steps += [Step(StepKind.RMDIR, "remove %s if it is empty" % path, path) for path in sorted(record["made"], reverse=True) if host.stat(path)]
     manifests = [inspect.manifest(host, layout.generation(name)) for name in host.names(layout.generations)]
     images = sorted({image for image in map(service_image.named_in, manifests) if image})
-    steps += [Step(StepKind.IMAGE, "remove the image %s from %s if nothing else uses it" % (name, engine), engine + " " + name) for engine, name in images]
+    steps += [Step(StepKind.FETCH_IMAGE, "remove the image %s from %s if nothing else uses it" % (name, engine), engine + " " + name) for engine, name in images]
     # Remove the record after the files that it lists, and the lock last. Runs that wait for the lock notice that its file has changed.
     own = [layout.generations, layout.link("staged"), layout.link("current"), layout.link("previous"), layout.distrusted, layout.record]
     steps += [Step(StepKind.REMOVE, "remove %s" % path, path) for path in own + [layout.lock] if host.stat(path)]
@@ -69,12 +69,12 @@ def carry_out(host: Host, layout: Layout, service: Service, steps: Sequence[Step
         refuse_an_orphan(host, layout)
 
     actions: Dict[StepKind, Callable[[str], None]] = {
-        StepKind.AGE: wait_for_age,
+        StepKind.WAIT_FOR_MIN_AGE: wait_for_age,
         StepKind.STOP: lambda _arg: _systemctl(host, "stop", *([] if block else ["--no-block"]), layout.service),
         StepKind.RESTART: lambda _arg: _systemctl(host, "restart", "--no-block", layout.service),
         StepKind.DISABLE: lambda _arg: _systemctl(host, "disable", "--quiet", layout.service),
         StepKind.RELOAD: lambda _arg: _systemctl(host, "daemon-reload"),
-        StepKind.IMAGE: lambda arg: service_image.drop(host, *arg.split(" ", 1)),
+        StepKind.FETCH_IMAGE: lambda arg: service_image.drop(host, *arg.split(" ", 1)),
         StepKind.REMOVE: host.remove,
         StepKind.RMDIR: lambda path: None if host.names(path) else host.remove(path),
     }

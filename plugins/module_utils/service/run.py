@@ -90,7 +90,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     if needs:
         return dict(_NOTHING, needs=needs, packages=packages)
     first_run = dict(_carry_out(host, options, desired, host_state, steps, redactor), **result)
-    if not any(step.kind is StepKind.SELECT for step in steps) or first_run["running"] is not None:
+    if not any(step.kind is StepKind.LINK_STAGED for step in steps) or first_run["running"] is not None:
         return first_run
     # The process was left running, but has died since, for example in a crash loop. There is no need to wait for a rolling
     # restart, and the staged generation may fix the cause.
@@ -102,14 +102,14 @@ def _carry_out(
     host: Host, options: Mapping[str, Any], desired: Desired, host_state: ServiceFacts, steps: Tuple[Step, ...], redactor: Any
 ) -> Dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import image
-    from ansible_collections.horaedb.cluster.plugins.module_utils.service.apply import RolledBack, Transaction, Waits
+    from ansible_collections.horaedb.cluster.plugins.module_utils.service.apply import Limits, RolledBack, Transaction
     from ansible_collections.horaedb.cluster.plugins.module_utils.service.wait_ready import Watch
 
     transaction = Transaction(
         host=host,
         desired=desired,
         host_state=host_state,
-        waits=Waits(options["ready_timeout"], options["rollback_timeout"], options["min_age"], options["crashes"], options["lines"]),
+        limits=Limits(options["ready_timeout"], options["rollback_timeout"], options["min_age"], options["crashes"], options["lines"]),
         new_watch=lambda: Watch(host, desired.layout, options.get("log") or "", redactor),
         new_wait=lambda: _until_ready(options),
         start_after=_until(options, "start_after"),
@@ -268,7 +268,7 @@ def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state
         manifest = inspect.manifest(host, desired.directory)
         not_older(desired.name, str(manifest.get("version", "")), str(_in_use(host, desired, host_state).get("version", "")))
     # A staged generation may be started when the daemon is already stopped. It is then too late to refuse.
-    needed_space = dict.fromkeys(options["paths"], options["space"]) if kinds & {StepKind.RESTART, StepKind.SELECT} else {}
+    needed_space = dict.fromkeys(options["paths"], options["space"]) if kinds & {StepKind.RESTART, StepKind.LINK_STAGED} else {}
     if StepKind.STAGE in kinds or host_state.damage:
         needed_space[desired.root] = options["space"] + ((options["binary"].get("size") or 0) if lacks_binary else 0)
     preconditions.space(host, needed_space)

@@ -25,48 +25,39 @@ CONVERGED = ServiceFacts(service=running_service(NEW), unit=DESIRED.unit, curren
 OUTDATED = replace(CONVERGED, service=running_service(OLD), unit=OLD_UNIT, current=OLD, generations=(OLD,))
 STAGED = replace(OUTDATED, generations=(OLD, NEW), staged=NEW)
 DOWN = replace(CONVERGED, service=Service(enabled=True))
-RESTART = ["age", "switch", "reload", "restart", "ready", "settle"]
+START = ["restart", "wait_until_ready", "make_current"]
+RESTART = ["wait_for_min_age", "write_unit", "reload", *START]
 
 CASES = [
-    ("fresh host", ServiceFacts(), "started", ["record", "own", "stage", "switch", "enable", "reload", "restart", "ready", "settle"]),
+    ("fresh host", ServiceFacts(), "started", ["record_outside_files", "set_owner", "stage", "write_unit", "enable", "reload", *START]),
     ("up to date", CONVERGED, "started", []),
     ("up to date", CONVERGED, "restarted", []),
-    ("outdated process", OUTDATED, "started", ["stage", "select"]),
+    ("outdated process", OUTDATED, "started", ["stage", "link_staged"]),
     ("outdated process", OUTDATED, "restarted", ["stage", *RESTART]),
     ("already staged", STAGED, "started", []),
     ("already staged", STAGED, "restarted", RESTART),
-    ("another generation staged", replace(STAGED, staged="ba9876543210"), "started", ["select"]),
-    ("back to the running generation", replace(CONVERGED, staged=OLD), "started", ["unselect"]),
-    ("down", DOWN, "started", ["restart", "ready", "settle"]),
-    (
-        "down and outdated",
-        replace(OUTDATED, service=Service(enabled=True)),
-        "started",
-        ["stage", "switch", "reload", "restart", "ready", "settle"],
-    ),
+    ("another generation staged", replace(STAGED, staged="ba9876543210"), "started", ["link_staged"]),
+    ("back to the running generation", replace(CONVERGED, staged=OLD), "started", ["unlink_staged"]),
+    ("down", DOWN, "started", START),
+    ("down and outdated", replace(OUTDATED, service=Service(enabled=True)), "started", ["stage", "write_unit", "reload", *START]),
     ("killed between switch and restart", replace(STAGED, unit=DESIRED.unit), "started", []),
-    ("killed between switch and restart", replace(STAGED, unit=DESIRED.unit), "restarted", ["age", "restart", "ready", "settle"]),
-    ("killed before it was ready", replace(CONVERGED, current=OLD, staged=NEW), "started", ["ready", "settle"]),
-    ("killed before it was ready", replace(CONVERGED, current=OLD, staged=NEW), "restarted", ["ready", "settle"]),
-    ("systemd has read an older unit", replace(CONVERGED, service=replace(running_service(NEW), needs_reload=True)), "started", ["switch", "reload"]),
+    ("killed between switch and restart", replace(STAGED, unit=DESIRED.unit), "restarted", ["wait_for_min_age", *START]),
+    ("killed before it was ready", replace(CONVERGED, current=OLD, staged=NEW), "started", ["wait_until_ready", "make_current"]),
+    ("killed before it was ready", replace(CONVERGED, current=OLD, staged=NEW), "restarted", ["wait_until_ready", "make_current"]),
+    ("systemd has read an older unit", replace(CONVERGED, service=replace(running_service(NEW), needs_reload=True)), "started", ["write_unit", "reload"]),
     ("disabled by hand", replace(CONVERGED, service=replace(running_service(NEW), enabled=False)), "started", ["enable", "reload"]),
-    ("process of a foreign unit", replace(CONVERGED, service=running_service("unknown")), "restarted", ["age", "restart", "ready", "settle"]),
-    ("config edited", replace(CONVERGED, damage=(Damage("tiny.toml", "edited"),)), "started", ["distrust", "correct"]),
-    (
-        "config edited",
-        replace(CONVERGED, damage=(Damage("tiny.toml", "edited"),)),
-        "restarted",
-        ["distrust", "correct", "age", "restart", "ready", "settle"],
-    ),
-    ("config deleted", replace(CONVERGED, damage=(Damage("tiny.toml", "missing"),)), "started", ["correct"]),
-    ("config edited, never read", replace(STAGED, damage=(Damage("tiny.toml", "edited"),)), "started", ["correct"]),
-    ("unit edited", replace(CONVERGED, unit=DESIRED.unit + "#"), "started", ["distrust", "switch", "reload"]),
+    ("process of a foreign unit", replace(CONVERGED, service=running_service("unknown")), "restarted", ["wait_for_min_age", *START]),
+    ("config edited", replace(CONVERGED, damage=(Damage("tiny.toml", "edited"),)), "started", ["mark_stale", "correct_file"]),
+    ("config edited", replace(CONVERGED, damage=(Damage("tiny.toml", "edited"),)), "restarted", ["mark_stale", "correct_file", "wait_for_min_age", *START]),
+    ("config deleted", replace(CONVERGED, damage=(Damage("tiny.toml", "missing"),)), "started", ["correct_file"]),
+    ("config edited, never read", replace(STAGED, damage=(Damage("tiny.toml", "edited"),)), "started", ["correct_file"]),
+    ("unit edited", replace(CONVERGED, unit=DESIRED.unit + "#"), "started", ["mark_stale", "write_unit", "reload"]),
     ("distrusted process", replace(CONVERGED, distrusted="i7"), "started", []),
-    ("distrusted process", replace(CONVERGED, distrusted="i7"), "restarted", ["age", "restart", "ready", "settle"]),
+    ("distrusted process", replace(CONVERGED, distrusted="i7"), "restarted", ["wait_for_min_age", *START]),
     ("distrust of an earlier process", replace(CONVERGED, distrusted="i6"), "restarted", []),
-    ("leftovers", replace(CONVERGED, leftovers=("/x/.new-1",)), "started", ["clean"]),
-    ("link missing", replace(CONVERGED, links=("/etc/x",)), "started", ["link"]),
-    ("file no longer wanted", replace(CONVERGED, unwanted=("/etc/x",)), "started", ["forget"]),
+    ("leftovers", replace(CONVERGED, leftovers=("/x/.new-1",)), "started", ["remove_leftover"]),
+    ("link missing", replace(CONVERGED, links=("/etc/x",)), "started", ["create_link"]),
+    ("file no longer wanted", replace(CONVERGED, unwanted=("/etc/x",)), "started", ["remove_outside_file"]),
 ]
 
 
@@ -83,7 +74,7 @@ def test_started_never_restarts_a_running_process(facts: ServiceFacts) -> None:
 
 def test_force_only_affects_the_state_restarted() -> None:
     assert plan(DESIRED, CONVERGED, "started", force=True) == ()
-    assert [s.kind for s in plan(DESIRED, CONVERGED, "restarted", force=True)] == ["age", "restart", "ready", "settle"]
+    assert [s.kind for s in plan(DESIRED, CONVERGED, "restarted", force=True)] == ["wait_for_min_age", *START]
 
 
 @pytest.mark.parametrize(
@@ -103,7 +94,7 @@ def test_an_outdated_or_distrusted_process_is_stale(facts: ServiceFacts, expecte
 
 def test_the_sysusers_file_is_written_first() -> None:
     host_state = ServiceFacts(outside=(Damage("/etc/tmpfiles.d/tiny.conf", "missing"), Damage("/etc/sysusers.d/tiny.conf", "missing")))
-    written = [step.arg for step in plan(DESIRED, host_state, "started") if step.kind == "outside"]
+    written = [step.arg for step in plan(DESIRED, host_state, "started") if step.kind == "write_outside_file"]
     assert written == ["/etc/sysusers.d/tiny.conf", "/etc/tmpfiles.d/tiny.conf"]
 
 

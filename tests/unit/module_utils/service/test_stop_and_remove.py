@@ -102,7 +102,7 @@ def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: Fak
     assert alive_early and 4 <= early < 5 and not alive_late and 20 <= late < 21
 
 
-@pytest.mark.parametrize("kind", [StepKind.SETTLE, "vanish"])
+@pytest.mark.parametrize("kind", [StepKind.MAKE_CURRENT, "vanish"])
 def test_an_unknown_removal_step_raises_and_deletes_nothing(host: FakeHost, kind: Any) -> None:
     """The removal must not have a default branch that deletes a path."""
     converge(host, options())
