@@ -40,7 +40,7 @@ TYPED = [
     "plugins/plugin_utils/status",
     *(
         f"plugins/plugin_utils/artifacts/{name}.py"
-        for name in ("cache", "sources", "image_reference", "image_layers", "image_tree", "image_program", "program", "skopeo", "container_image")
+        for name in ("cache", "fetch_binary", "image_reference", "image_layers", "image_tree", "image_program", "program", "skopeo", "container_image")
     ),
     *(f"plugins/plugin_utils/inventory/{name}.py" for name in ("access", "cluster_model", "paths", "users")),
     *(f"plugins/plugin_utils/preflight/{name}.py" for name in ("access_needs", "access_rules", "certificates")),

@@ -17,15 +17,15 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import named
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import (
     DOWNLOAD_VARIABLES,
     download_settings_of,
     hosts_by_binary,
     on_controller,
     os_errors_as_refused,
 )
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import named
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, source_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import Artifact, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.bundle import archive, parts
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import ROLES, Variables
 

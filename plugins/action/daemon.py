@@ -2,7 +2,10 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Find the binary on the controller, run the module, and send the files that the host lacks."""
+"""Fetch the binary on the controller (artifacts/fetch_binary.py), send it if the host lacks it, and run the module.
+
+On the host, the module compares the desired state with the host's, and service/apply.py makes the changes.
+"""
 
 from __future__ import annotations
 
@@ -18,16 +21,16 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import opt
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import INSTALLING
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.compression import compress_once, is_compressing
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import (
     DOWNLOAD_VARIABLES,
     download_settings_of,
     on_controller,
     os_errors_as_refused,
 )
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.compression import compress_once, is_compressing
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import Artifact, DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Artifact, DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import daemon_options, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run

@@ -23,9 +23,9 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_writ
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, sha256_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir, digest_of, locked
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import redact_url
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_layers import Archive, archive_files, layers_of, manifest_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import OCI_ARCHIVE, ImageReference, image_reference
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import redact_url
 
 _REGISTRY = "docker.io"
 _SMALL = 4 << 20

@@ -16,7 +16,8 @@ from typing import Any, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import (
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import host_image, named, packages_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import (
     DOWNLOAD_VARIABLES,
     FindNeedle,
     download_settings_of,
@@ -24,14 +25,13 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_v
     on_controller,
     os_errors_as_refused,
 )
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import host_image, named, packages_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.program import (
     foreign_architecture,
     needed_glibc,
     no_program,
     other_daemon,
 )
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_state import HostState
 

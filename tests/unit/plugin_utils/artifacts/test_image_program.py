@@ -18,11 +18,11 @@ from typing import Any
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import skopeo
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.binary_variables import DOWNLOAD_VARIABLES, download_settings_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import DOWNLOAD_VARIABLES, download_settings_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_program import ImageProgram
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import image_reference
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry, Skopeo, host_of, meaning
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import source_of
 
 from tests.support.oci import Layout, layer, member
 

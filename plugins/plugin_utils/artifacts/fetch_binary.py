@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Get programs as files on the controller: from a local path, a URL, an image, or a list of these.
+"""Fetch a binary into the controller's cache and verify its checksum. The source is a local path, a URL, an image, or a list of mirrors.
 
 source_of() converts the option `binary` of the module `daemon` to one of the classes below.
 """
@@ -60,7 +60,7 @@ class DownloadSettings:
     unchecked: bool = False
 
 
-def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: DownloadSettings) -> Artifact:
+def source_of(binary: Mapping[str, Any], find: Callable[[str], str], settings: DownloadSettings) -> Artifact:
     """Convert the option `binary` of the module `daemon`: a file, a URL, an image, or a list of them. Raises Refused.
 
     find: returns the path of a file on the controller; raises Refused.
@@ -81,24 +81,24 @@ def source_of(binary: Mapping[str, Any], find: Callable[[str], str], fetching: D
             # A missing file counts as a failed mirror when it is read.
             return os.path.abspath(os.path.expanduser(path))
 
-    sources = [_source(src, binary, expected, path_of, fetching) for src in locations]
+    sources = [_source(src, binary, expected, path_of, settings) for src in locations]
     return sources[0] if len(sources) == 1 else Mirrors(sources)
 
 
-def _source(src: str, binary: Mapping[str, Any], expected: str | None, find: Callable[[str], str], fetching: DownloadSettings) -> Artifact:
+def _source(src: str, binary: Mapping[str, Any], expected: str | None, find: Callable[[str], str], settings: DownloadSettings) -> Artifact:
     cache = cache_dir(os.environ)
     image = image_reference(src)
     if image:
         if image.archive:
             image = replace(image, name=find(image.name))
         path = str(binary.get("image_path") or "/usr/bin/%s" % binary.get("name"))
-        return ImageProgram(image, path, expected, cache, Skopeo(fetching.registry, fetching.architecture), fetching.run)
+        return ImageProgram(image, path, expected, cache, Skopeo(settings.registry, settings.architecture), settings.run)
     if "://" not in src:
         return LocalFile(pathlib.Path(find(src)), expected, cache)
     if expected:
-        return Download(src, expected, cache, fetching.open_url)
-    if fetching.unchecked:
-        return Unchecked(src, fetching.run, cache, fetching.open_url)
+        return Download(src, expected, cache, settings.open_url)
+    if settings.unchecked:
+        return UncheckedDownload(src, settings.run, cache, settings.open_url)
     raise Refused(
         "binary.checksum is missing. Set it to the sha256:<hex> of the file at the URL, "
         "or accept a download without a checksum with -e horaedb_cluster_unchecked_downloads=true."
@@ -167,7 +167,7 @@ class Download:
 
 
 @dataclass(frozen=True)
-class Unchecked:
+class UncheckedDownload:
     """A file at a URL without a checksum, which the operator has permitted. It is downloaded once per run."""
 
     url: str

@@ -13,9 +13,15 @@ from typing import Any, Iterator, List
 import pytest
 from ansible.module_utils.urls import open_url
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import sources
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import fetch_binary
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir, digest_of, once_in_a_run
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import Download, LocalFile, Mirrors, Unchecked, redact_url
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import (
+    Download,
+    LocalFile,
+    Mirrors,
+    Unchecked,
+    redact_url,
+)
 
 CONTENT = b"a program" * 1000
 SHA256 = hashlib.sha256(CONTENT).hexdigest()
@@ -49,7 +55,7 @@ def server(tmp_path: pathlib.Path) -> Iterator[str]:
         httpd.shutdown()
 
 
-def artifact(cache: pathlib.Path, src: str = "", url: str = "", sha256: str = "") -> sources.Artifact:
+def artifact(cache: pathlib.Path, src: str = "", url: str = "", sha256: str = "") -> fetch_binary.Artifact:
     return Download(url, sha256, cache, open_url) if url else LocalFile(pathlib.Path(src), sha256 or None, cache)
 
 

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Read the download settings and find files on the controller. sources.py fetches the binaries."""
+"""Read the download settings and find files on the controller. fetch_binary.py fetches the binaries."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import DownloadSettings
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.sources import DownloadSettings
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables, defaults
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import this_run
 
