@@ -6,14 +6,14 @@
 
 The lock is a key with a lease in the cluster's etcd. Before the first deployment it is a file on a host, which later runs check as well.
 
-acquire_lock    Preflight calls it before any change (roles/operation/tasks/acquire_lock.yml, plugins/modules/operation.py).
-renew_lock      Each procedure calls it before it changes its host (procedures/context.py). This restarts the lease.
-release_lock    The final test calls it (plugins/modules/cluster_ready.py). After a failure, the rescue section of every step does
-                (roles/operation/tasks/fail.yml). A refusal by preflight calls release_unused_lock (plugins/action/topology_check.py).
+acquire_lock    Preflight calls it before any change. It fails with Held if another run has the lock.
+renew_lock      Each procedure calls it before it changes its host. This restarts the lease, and fails with Lost after a takeover.
+release_lock    The final test calls it after its success, in the same module execution. After a failure, the rescue section of the step calls it.
+                If preflight refuses the run, it calls release_unused_lock.
 expiry          The lock of a dead controller expires TTL seconds after its last step.
-takeover        acquire_lock takes over the lock in horaedb_cluster_break_lock, and locks of dead processes on this controller
-                (plugins/action/operation.py).
+takeover        acquire_lock takes over the lock in horaedb_cluster_break_lock, and locks of dead processes on this controller.
 
+The role `operation` has a task file with the name of each of the three methods, which calls it through the module `operation`.
 The journal has an entry for each operation, from acquiring to releasing (journal.py).
 """
 

@@ -1,6 +1,6 @@
 ---
-# Runs before a playbook changes anything. Repeated calls in the same run renew the lock. The task also reads the state of the cluster. The role
-# preflight evaluates this state, and releases the lock if it refuses the run. Overview: plugins/module_utils/records/operation_lock.py
+# Calls acquire_lock in plugins/module_utils/records/operation_lock.py, which describes the lock from here to its release.
+# The task also reads the state of the cluster for preflight, which runs it before any change.
 - name: Acquire the operation lock and read the cluster
   horaedb.cluster.operation:
     state: begun

@@ -1,6 +1,5 @@
 ---
-# For playbooks that end during a manual downtime, and after failures (fail.yml). All others release the lock after the final test (wait_ready.yml with
-# operation_prove).
+# Calls release_lock in plugins/module_utils/records/operation_lock.py, after a failure and in playbooks without a final test. The final test calls it itself.
 - name: Release the operation lock
   horaedb.cluster.operation:
     state: ended

@@ -1,5 +1,5 @@
 ---
-# Runs before each change of a host. Fails if another run has taken over the lock.
+# Calls renew_lock in plugins/module_utils/records/operation_lock.py, before a change that is no procedure. Procedures call it themselves.
 - name: Renew the operation lock
   horaedb.cluster.operation:
     state: step
