@@ -87,6 +87,8 @@ def unknown_variable(names: Mapping[str, Collection[str]]) -> Faults:
         if reserved is None and not matches:
             continue
         advice = "Your own variables can't begin with %s." % reserved if reserved else "Otherwise rename it."
+        if matches and not matches[0].isidentifier():
+            advice = "That is a key in a nested dictionary. " + advice
         change = "Did you mean %s? %s" % (matches[0], advice) if matches else advice
         yield hosts[name], "the variable %s has no effect." % name, change
 

@@ -47,6 +47,24 @@ def test_a_misspelt_variable_gets_the_nearest_name_as_a_suggestion(name: str, su
     assert change.startswith("Did you mean %s?" % suggestion if suggestion else "Did you mean horaedb_")
 
 
+@pytest.mark.parametrize(("name", "is_key"), [("horaedb_log_level", True), ("horaedb_log_dirs", False)])
+def test_a_suggested_key_is_distinguished_from_a_variable(name: str, is_key: bool) -> None:
+    [(_what, change)] = variable_findings(name)
+    assert ("nested dictionary" in change) is is_key
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param("horaedb_server_grpc_server_cq_count", id="HoraeDB ignores the key"),
+        pytest.param("horaedb_limiter_rules_content", id="the key is inside a list"),
+        pytest.param("horaedb_logger_label", id="the key is only slightly similar"),
+    ],
+)
+def test_unsuitable_keys_are_not_suggested(name: str) -> None:
+    assert inventory_rules.similar_keys(name) == []
+
+
 def test_a_custom_variable_with_a_reserved_prefix_gets_no_suggestion() -> None:
     [(_what, change)] = variable_findings("horaedb_zzzzzzzzzzzzzzzzz")
     assert "horaedb_" in change and "Did you mean" not in change
