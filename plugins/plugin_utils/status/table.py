@@ -31,6 +31,8 @@ _VERSION = re.compile(r"\d+\.\d+\.\d+[\w.+-]*|(?<=sha256 )\w{7}")
 def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
     state = "healthy" if document["healthy"] else "NOT HEALTHY"
     text = ["cluster %s: %s, %s" % (document["cluster"], state, about(document))]
+    if not document["leader"]:
+        text.append("No leader was found. Without one, the tables of all data nodes are unavailable.")
     if document["simulator"]:
         text.append("THESE ARE SIMULATORS, not HoraeDB. Their speed and data mean nothing for the real daemons")
     text += ["", *fitting([MEMBERS, *map(member_row, document["members"])]), "", *fitting([NODES, *node_rows(document)]), ""]

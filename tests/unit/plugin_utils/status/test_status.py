@@ -127,6 +127,12 @@ def test_no_query_is_offered_without_a_leader(world: World) -> None:
     assert not [line for line in table.lines(report, NOW) if "curl" in line]
 
 
+@pytest.mark.parametrize("leader", ["meta1", None])
+def test_the_tables_are_reported_as_unavailable_without_a_leader(world: World, leader: str | None) -> None:
+    lines = table.lines(dict(status(world), leader=leader), NOW)
+    assert ("unavailable" in lines[1]) is (leader is None)
+
+
 def test_the_status_works_when_every_host_is_unreachable(world: World) -> None:
     topology = world.topology
     world.stop()
