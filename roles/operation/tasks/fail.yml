@@ -9,7 +9,7 @@
       # A playbook that only uses the roles has no lock and no journal entry.
       when: preflight_result.operation | default(none) is not none
 
-    - name: Run the cleanup of backup_data
+    - name: Clean up after the playbook
       ansible.builtin.include_role:
         name: horaedb.cluster.horaedb
         tasks_from: release_copies
