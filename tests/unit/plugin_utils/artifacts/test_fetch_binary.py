@@ -19,7 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_bi
     Download,
     LocalFile,
     Mirrors,
-    Unchecked,
+    UncheckedDownload,
     redact_url,
 )
 
@@ -153,8 +153,8 @@ def test_mirrors_without_a_checksum_have_to_agree(tmp_path: pathlib.Path) -> Non
 def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pathlib.Path, server: str) -> None:
     """All hosts of a run must get the same file, and a later run must not get an outdated file."""
 
-    def unchecked(run: str) -> Unchecked:
-        return Unchecked(server + "/program?token=canary", run, tmp_path / "c", open_url)
+    def unchecked(run: str) -> UncheckedDownload:
+        return UncheckedDownload(server + "/program?token=canary", run, tmp_path / "c", open_url)
 
     assert unchecked("one").sha256() == SHA256
     assert unchecked("one").local().read_bytes() == CONTENT

@@ -57,8 +57,8 @@ def test_a_suggested_key_is_distinguished_from_a_variable(name: str, is_key: boo
     "name",
     [
         pytest.param("horaedb_server_grpc_server_cq_count", id="HoraeDB ignores the key"),
-        pytest.param("horaedb_limiter_rules_content", id="the key is inside a list"),
-        pytest.param("horaedb_logger_label", id="the key is only slightly similar"),
+        pytest.param("horaedb_limiter_rules_type", id="the key is inside a list"),
+        pytest.param("horaedb_logger_filter", id="the key is only slightly similar"),
     ],
 )
 def test_unsuitable_keys_are_not_suggested(name: str) -> None:
