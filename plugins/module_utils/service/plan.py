@@ -118,6 +118,7 @@ class StepKind(str, enum.Enum):
     STOP = "stop"
     DISABLE = "disable"
     REMOVE = "remove"
+    REMOVE_IMAGE = "remove_image"
     RMDIR = "rmdir"
 
 

@@ -52,7 +52,8 @@ def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Ou
     steps += [Step(StepKind.RMDIR, "remove %s if it is empty" % path, path) for path in sorted(record["made"], reverse=True) if host.stat(path)]
     manifests = [inspect.manifest(host, layout.generation(name)) for name in host.names(layout.generations)]
     images = sorted({image for image in map(service_image.named_in, manifests) if image})
-    steps += [Step(StepKind.FETCH_IMAGE, "remove the image %s from %s if nothing else uses it" % (name, engine), engine + " " + name) for engine, name in images]
+    for engine, name in images:
+        steps.append(Step(StepKind.REMOVE_IMAGE, "remove the image %s from %s if nothing else uses it" % (name, engine), engine + " " + name))
     # Remove the record after the files that it lists, and the lock last. Runs that wait for the lock notice that its file has changed.
     own = [layout.generations, layout.link("staged"), layout.link("current"), layout.link("previous"), layout.distrusted, layout.record]
     steps += [Step(StepKind.REMOVE, "remove %s" % path, path) for path in own + [layout.lock] if host.stat(path)]
@@ -74,7 +75,7 @@ def carry_out(host: Host, layout: Layout, service: Service, steps: Sequence[Step
         StepKind.RESTART: lambda _arg: _systemctl(host, "restart", "--no-block", layout.service),
         StepKind.DISABLE: lambda _arg: _systemctl(host, "disable", "--quiet", layout.service),
         StepKind.RELOAD: lambda _arg: _systemctl(host, "daemon-reload"),
-        StepKind.FETCH_IMAGE: lambda arg: service_image.drop(host, *arg.split(" ", 1)),
+        StepKind.REMOVE_IMAGE: lambda arg: service_image.drop(host, *arg.split(" ", 1)),
         StepKind.REMOVE: host.remove,
         StepKind.RMDIR: lambda path: None if host.names(path) else host.remove(path),
     }
