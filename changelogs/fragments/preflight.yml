@@ -7,6 +7,7 @@ minor_changes:
   - role preflight - reports a mistake of many hosts as one finding.
   - role preflight - suggests ``horaedb_settings.logger.level`` for an unknown variable such as ``horaedb_log_level``.
 bugfixes:
+  - The roles no longer skip preflight if the playbook has imported status.yml, backup.yml or schedule_backups.yml before them.
   - Numbers and booleans work in quotes and with ``-e``. A value with a space after ``-e`` is refused instead of being cut off.
   - role preflight - refuses log levels and other values with which the daemons don't start.
   - role preflight - refuses another bucket, prefix or Kafka for a running cluster, and secrets that end with a line break.

@@ -287,7 +287,7 @@ hung:
   elements: str
 operation:
   description: The operation that has the lock, for the later tasks of M(horaedb.cluster.operation). V(null) without O(acquired_lock).
-  returned: always
+  returned: with O(live)
   type: dict
 down:
   description: Inventory hosts with a daemon that doesn't answer, or in a planned downtime.

@@ -2,7 +2,8 @@
 - name: Run preflight
   ansible.builtin.include_role:
     name: horaedb.cluster.preflight
-  when: preflight_result is not defined
+  # status.yml and backup.yml leave a result without `access`, because they check less.
+  when: preflight_result.access is not defined
 
 - name: Converge the shard keeper
   ansible.builtin.import_tasks: converge.yml

@@ -74,3 +74,13 @@ def test_preflight_refuses_empty_members_if_a_data_node_has_data(play: Play, pla
 def test_preflight_refuses_a_first_deployment_limited_to_some_hosts(play: Play) -> None:
     run = play(TWO_HOSTS, preflight_plays("all"), "--limit", "m1")
     run.refused(("[bootstrap.partial] d1: ", "--limit"))
+
+
+@needs_root
+@pytest.mark.parametrize("role", ["access", "horaemeta", "horaedb", "shard_keeper", "meta_proxy"])
+def test_a_role_runs_preflight_after_a_check_of_the_inventory_alone(play: Play, role: str) -> None:
+    """status.yml and backup.yml leave such a result, and an operator's playbook may import them before the roles."""
+    check_task = {"horaedb.cluster.topology_check": {"live": False}, "register": "preflight_result"}
+    host, rule = ("m1", "[data.members-empty]") if role in ("horaemeta", "shard_keeper") else ("d1", "[paths.owner]")
+    plays = [{"hosts": "all", "tasks": [check_task]}, {"hosts": host, "roles": ["horaedb.cluster." + role]}]
+    play(TWO_HOSTS, plays, "--check", horaedb_data_dir=NONEMPTY_DIR).refused(rule)
