@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""Puts the figures of the last test runs into a document: `figures.py FOLDER FILE`, between markers in the file.
+"""Write the figures of the last test runs into a document, between its markers.
 
-The scenarios with a load leave them in build/figures, in a folder for real daemons and one for simulators: one
-line of JSON for each thing they did beside a writer and readers (tests/support/load.py). Each kind has markers of its own, and
-a kind that was not run keeps the table that it had.
+Scenarios under load write one line of JSON for each operation to build/figures (tests/support/load.py). Real daemons and simulators have separate markers.
+A table without new figures stays unchanged.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ import sys
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-# As tests/support/load.py calls them -> as a reader does.
+# Name in tests/support/load.py -> name in the document.
 KINDS = {"real": "the real daemons", "simulators": "the simulators"}
 BEGIN = "<!-- figures of %s: begin, written by tests/figures.py -->"
 END = "<!-- figures of %s: end -->"
@@ -32,11 +31,11 @@ Record = Mapping[str, Any]
 
 
 class NoFigures(Exception):
-    """As text: what is missing, and how to get it."""
+    """The figures or the markers are missing. The text has the remedy."""
 
 
 def load(folder: pathlib.Path) -> list[Record]:
-    """Raises NoFigures."""
+    """Read all records. Raises NoFigures."""
     lines = [line for path in sorted(folder.glob("*/*.jsonl")) for line in path.read_text(encoding="utf-8").splitlines()]
     if not lines:
         raise NoFigures("%s has no figures; they are written by: make molecule SCENARIO=operations, and SCENARIO=chaos" % folder)
@@ -49,12 +48,12 @@ def table(records: Sequence[Record]) -> str:
 
 
 def _row(record: Record) -> tuple[str, ...]:
-    outages = {host: max(found) for host, found in record["outages"].items() if found}
+    outages = {host: max(durations) for host, durations in record["outages"].items() if durations}
     away = ", ".join("%s %.1f s" % (host, seconds) for host, seconds in sorted(outages.items())) or "none"
     failed = [move["failed"] for move in record["moves"]]
     moves = "%d (%s)" % (len(failed), ", ".join(map(str, failed))) if failed else "none"
     reads = "%d of %d" % (record["failed_reads"], record["reads"])
-    # A phase is only noted by a test that went on to find every acknowledged row.
+    # A test only records a phase after it has found every acknowledged row.
     rows = "%d, %d, 0" % (record["rows"], record["unacknowledged"])
     return (record["name"], "%.0f s" % record["seconds"], away, moves, reads, rows)
 
@@ -63,13 +62,13 @@ def preamble(records: Sequence[Record]) -> str:
     [daemons] = {KINDS[record["daemons"]] for record in records}
     cores = ", ".join(sorted({str(record["cores"]) for record in records}))
     return (
-        "Measured with %s on one machine of %s cores, which hosts, controller, writer and readers shared: one table of each data node read 5 times "
-        "a second through another node, 20 rows a second written to six tables." % (daemons, cores)
+        "Measured with %s on one machine with %s cores. One table of each data node was read 5 times a second through another node, and 20 rows "
+        "a second were written to six tables." % (daemons, cores)
     )
 
 
 def put(text: str, first: str, last: str, content: str) -> str:
-    """The text with `content` between two lines of it; raises NoFigures."""
+    """Replace the text between the markers `first` and `last`. Raises NoFigures."""
     before, begin, rest = text.partition(first)
     _old, end, after = rest.partition(last)
     if not begin or not end:
@@ -86,8 +85,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         records = load(options.folder)
         text = options.file.read_text(encoding="utf-8")
         for kind in KINDS:
-            if found := [record for record in records if record["daemons"] == kind]:
-                text = put(text, BEGIN % KINDS[kind], END % KINDS[kind], preamble(found) + "\n\n" + table(found))
+            if of_this_kind := [record for record in records if record["daemons"] == kind]:
+                text = put(text, BEGIN % KINDS[kind], END % KINDS[kind], preamble(of_this_kind) + "\n\n" + table(of_this_kind))
     except NoFigures as error:
         print("figures: %s: %s" % (options.file, error), file=sys.stderr)
         return 1

@@ -17,7 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document im
 
 
 class ActionModule(ActionBase):
-    """Runs the same in check mode."""
+    """Only reads, so check mode makes no difference."""
 
     _requires_connection = True
     _supports_async = True

@@ -26,7 +26,7 @@ SHOWN = 10
 
 
 class ActionModule(ActionBase):
-    """Runs the same in check mode."""
+    """Only reads, so check mode makes no difference."""
 
     _requires_connection = True
     _supports_check_mode = True

@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import outp
 
 
 class ActionModule(ActionBase):
-    """Runs one shell command on the host and nothing else. Runs the same in check mode."""
+    """Runs one shell command on the host and nothing else. Only reads, so check mode makes no difference."""
 
     _requires_connection = True
     _supports_check_mode = True

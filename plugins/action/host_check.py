@@ -43,7 +43,7 @@ def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool, acces
 
 
 class ActionModule(ActionBase):
-    """Runs one shell command on the host and nothing else. Runs the same in check mode."""
+    """Runs one shell command on the host and nothing else. Only reads, so check mode makes no difference."""
 
     _requires_connection = True
     _supports_check_mode = True

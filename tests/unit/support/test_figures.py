@@ -42,7 +42,7 @@ def test_simulators_and_real_daemons_have_separate_tables(folder: pathlib.Path, 
     assert figures.main([str(folder), str(document)]) == 0
     real_section, simulator_section = document.read_text().split(MARKERS[0])
     assert (
-        "Measured with the real daemons on one machine of" in real_section
+        "Measured with the real daemons on one machine with" in real_section
         and "upgrade.yml" in real_section
         and "restart.yml" not in real_section
     )
