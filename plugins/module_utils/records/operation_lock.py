@@ -6,14 +6,17 @@
 
 The lock is a key with a lease in the cluster's etcd. Before the first deployment it is a file on a host, which later runs check as well.
 
-acquire_lock    Preflight calls it before any change. It fails with Held if another run has the lock.
-renew_lock      Each procedure calls it before it changes its host. This restarts the lease, and fails with Lost after a takeover.
-release_lock    The final test calls it after its success, in the same module execution. After a failure, the rescue section of the step calls it.
-                If preflight refuses the run, it calls release_unused_lock.
-expiry          The lock of a dead controller expires TTL seconds after its last step.
-takeover        acquire_lock takes over the lock in horaedb_cluster_break_lock, and locks of dead processes on this controller.
+Tasks call the methods of OperationLock through the module `operation`. Its option `state` is in brackets:
 
-The role `operation` has a task file with the name of each of the three methods, which calls it through the module `operation`.
+acquire_lock (begun)            by preflight, before any change. Fails with Held if another run has the lock.
+renew_lock (step)               by each procedure, before it changes its host. Restarts the lease, and fails with Lost after a takeover.
+release_lock (ended)            after a failure, by the rescue section of the step. After a success, the module `cluster_ready` calls it directly,
+                                once it has tested the cluster.
+release_unused_lock (dropped)   by preflight, if it refuses the run.
+
+The lock of a dead controller expires TTL seconds after its last step. acquire_lock takes a lock over earlier if its ID is in `take_over`. The controller
+passes horaedb_cluster_break_lock there, and the ID of a holder whose process on the same controller is dead.
+
 The journal has an entry for each operation, from acquiring to releasing (journal.py).
 """
 

@@ -1,5 +1,6 @@
 ---
-# Calls release_lock in plugins/module_utils/records/operation_lock.py, after a failure and in playbooks without a final test. The final test calls it itself.
+# Calls release_lock in plugins/module_utils/records/operation_lock.py, after a failure and in playbooks without a final test.
+# Otherwise the module cluster_ready calls it after the final test.
 - name: Release the operation lock
   horaedb.cluster.operation:
     state: ended
