@@ -87,7 +87,7 @@ class Context:
     def horaedb(self) -> Daemon:
         settings = {
             "ports": list(self.node.ports.values()),
-            "ready": self.condition(kind="node"),
+            "ready": self._for_this_host(kind="node"),
             "start_after": {"kind": "leader", "topology": self.topology.to_dict()},
             "crashes": HORAEDB_CRASHES,
             "min_age": HORAEDB_MIN_AGE,
@@ -96,7 +96,7 @@ class Context:
 
     @property
     def horaemeta(self) -> Daemon:
-        settings = {"ports": list(self.member.ports.values()), "ready": self.condition(kind="member")}
+        settings = {"ports": list(self.member.ports.values()), "ready": self._for_this_host(kind="member")}
         return Daemon(self, "horaemeta", "horaemeta", self.member.directories, [self.member.data_dir], settings)
 
     @property
@@ -105,9 +105,13 @@ class Context:
         settings = {"ports": [port], "ready": {"kind": "http", "url": "http://127.0.0.1:%d/health" % port}}
         return Daemon(self, "meta_proxy", "horaedb-meta-proxy", self.node.directories, [], settings)
 
-    def condition(self, **fields: Any) -> Dict[str, Any]:
-        """Return a value of the options `ready` and `protection` of the module `daemon` for this host."""
-        return {"topology": self.topology.to_dict(), "host": self.host, **fields}
+    def serves(self, shards: Sequence[int]) -> Dict[str, Any]:
+        """Return the option `ready` of the module `daemon`: the data node serves these shards."""
+        return self._for_this_host(kind="node_shards", expect=shards)
+
+    def shard_protection(self, **fields: Any) -> Dict[str, Any]:
+        """Return the option `protection` of the module `daemon`."""
+        return self._for_this_host(**fields)
 
     def once(self, step: Callable[..., Value], *arguments: Any) -> Value:
         """Run a step, or return its earlier result if the procedure is resumed."""
@@ -133,6 +137,9 @@ class Context:
         result = verify.passed(gate, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
         self.warnings += ["%s. Without --check, the run would wait for this" % note for note in result.notes]
         return result.observation
+
+    def _for_this_host(self, **fields: Any) -> Dict[str, Any]:
+        return {"topology": self.topology.to_dict(), "host": self.host, **fields}
 
     def _required(self, daemon: Optional[Value], description: str) -> Value:
         if daemon is None:

@@ -13,7 +13,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.reconcile_tables import reconcile_tables
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.repair_shards import mapped_shards, restore_shards
-from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import restart_single_member, stop_data_node
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import restart_member_if_single, stop_data_node
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_member import move_leadership_away
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime, journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import shard_schedule
@@ -32,7 +32,7 @@ def take_data_node_out(
     context.renew_lock("take the data node on %s out" % context.host, duration)
     context.once(check_cluster, disk_lost, with_member)
     context.once(begin_downtime, manual)
-    restart_single_member(context, has_data=not disk_lost)
+    restart_member_if_single(context, has_data=not disk_lost)
     stop_data_node(context, at_boot=not (manual or disk_lost))  # a boot must not start it on a missing or empty disk
     if disk_lost:
         context.horaedb.create_directories()
@@ -69,7 +69,7 @@ def return_data_node(context: Context, data_changed: bool = False, renamed: bool
     if topology.meta_endpoint == "proxy" and len(topology.members) > 1:
         context.proxy.restart()  # HoraeDB's staged generation may use its new port
     if topology.static and not data_changed:
-        context.horaedb.start(ready=context.condition(kind="node_shards", expect=shards))
+        context.horaedb.start(ready=context.serves(shards))
     else:
         context.horaedb.start()
     if not context.may_change():

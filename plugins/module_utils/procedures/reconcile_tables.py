@@ -25,5 +25,5 @@ def reconcile_tables(context: Context, forget_tables: bool = False, metadata_age
             % (context.host, ", ".join(tables))
         )
     if needs_restart and not context.check_mode:
-        context.horaedb.restart_unchanged(protection=context.condition(silent_after=SILENT_AFTER))
+        context.horaedb.restart_unchanged(protection=context.shard_protection(silent_after=SILENT_AFTER))
         reconcile_tables(context, forget_tables)

@@ -41,8 +41,8 @@ def plan_repair(context: Context, assignment: Shards = None, disks: Shards = Non
 def restart_for_repair(context: Context) -> None:
     """Restart a data node that still serves forgotten shards, because the shard map only follows a change in its reports."""
     context.renew_lock("restart HoraeDB on %s, which holds forgotten shards" % context.host)
-    ready = context.condition(kind="node_shards", expect=mapped_shards(context))
-    context.horaedb.restart_unchanged(ready=ready, protection=context.condition(silent_after=SILENT_AFTER))
+    ready = context.serves(mapped_shards(context))
+    context.horaedb.restart_unchanged(ready=ready, protection=context.shard_protection(silent_after=SILENT_AFTER))
 
 
 def restore_shards(context: Context, assignment: Shards = None, disks: Shards = None, from_evidence: bool = False) -> None:

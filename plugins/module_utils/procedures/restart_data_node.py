@@ -35,14 +35,14 @@ def restart_data_node(context: Context, force: bool = False) -> None:
     if context.proxy.is_stale and restart_proxy(context, shards):
         force = True  # the renewal of the shard locks was interrupted, and a second interruption would lose them
     if force or context.horaedb.is_stale:
-        restart_single_member(context)
+        restart_member_if_single(context)
     context.horaedb.restart(
         force=force,
         # Wait until the shard locks are renewed, and stop 3.5 s before a tick of the scheduler, which limits the outage.
         # Move the leadership if the node stays silent (leadership/restart.py).
-        protection=context.condition(in_step=True, silent_after=SILENT_AFTER),
+        protection=context.shard_protection(in_step=True, silent_after=SILENT_AFTER),
         # Return to the previous generation unless the node serves the same shards again.
-        ready=context.condition(kind="node_shards", expect=shards),
+        ready=context.serves(shards),
     )
 
 
@@ -65,16 +65,16 @@ def restart_proxy(context: Context, shards: List[int]) -> bool:
         return context.proxy.restart()
     except (Failure, OSError):
         # The proxy has its former port again, which the former generation of HoraeDB uses.
-        context.horaedb.restart_unchanged(ready=context.condition(kind="node_shards", expect=shards))
+        context.horaedb.restart_unchanged(ready=context.serves(shards))
         raise
 
 
 def stop_data_node(context: Context, at_boot: bool = True) -> bool:
     """Stop the data node, move the leadership and end the node's shard locks. Return False if it was already stopped."""
-    return context.horaedb.stop(protection=context.condition(), at_boot=at_boot)
+    return context.horaedb.stop(protection=context.shard_protection(), at_boot=at_boot)
 
 
-def restart_single_member(context: Context, has_data: bool = True) -> None:
+def restart_member_if_single(context: Context, has_data: bool = True) -> None:
     """A single member can't hand over its leadership. Restart it while the data node is down, which has the same effect."""
     if len(context.topology.members) > 1 or not context.topology.static or context.check_mode:
         return
