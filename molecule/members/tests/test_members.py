@@ -12,6 +12,8 @@ from typing import Any
 import pytest
 
 from tests.support.cluster import Cluster, until
+from tests.support.hangs import CURES
+from tests.support.keys import Keys
 from tests.support.keys import leader as agreed_leader
 from tests.support.kills import inside_procedure
 from tests.support.load import Load
@@ -49,14 +51,17 @@ class Margin(threading.Thread):
                 self.missing.append(sum(not _answers(urls) for urls in voters))
 
     @contextmanager
-    def kept(self) -> Iterator[None]:
+    def kept(self, keys: Keys) -> Iterator[None]:
+        """Check that at most one member is missing. If the replaced member was the leader, its successor may hang and has to be ended as well."""
+        earlier_cures = keys.below(CURES)
         self.start()
         try:
             yield
         finally:
             self._stop_asking.set()
             self.join(10)
-        assert len(self.missing) > 10 and max(self.missing) <= 1, self.missing
+        was_cured = bool(keys.below(CURES).keys() - earlier_cures.keys())
+        assert len(self.missing) > 10 and max(self.missing) <= (2 if was_cured else 1), self.missing
 
 
 def _listed(address: str) -> list[Sequence[str]] | None:
@@ -82,14 +87,14 @@ def wipe(machines: Machines, member: str) -> None:
 
 
 @pytest.mark.parametrize("member", ["meta1", "meta2", "meta3"])
-def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, load: Load, machines: Machines, member: str) -> None:
+def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, member: str) -> None:
     """Only one member is down or joins at a time, no other daemon is restarted, and no row is lost."""
     view, began, refused = cluster.assert_whole(), time.monotonic(), []
 
     def replace_another() -> None:
         refused.append(operator.refused("replace_member", extra={"horaemeta_replace": "meta1"}, expect=("replace_member.yml", "by")))
 
-    with load.phase("`replace_member.yml`, the disk of %s was lost" % member), Margin(cluster).kept():
+    with load.phase("`replace_member.yml`, the disk of %s was lost" % member), Margin(cluster).kept(keys):
         wipe(machines, member)
         # While the last member joins, request another replacement, which must be refused.
         meanwhile = once("Check whether the member needs", do=replace_another) if member == "meta3" else None
