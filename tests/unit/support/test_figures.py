@@ -46,7 +46,7 @@ def test_simulators_and_real_daemons_have_separate_tables(folder: pathlib.Path, 
         and "upgrade.yml" in real_section
         and "restart.yml" not in real_section
     )
-    assert "Measured with the simulators on one machine of" in simulator_section and "upgrade.yml" not in simulator_section
+    assert "Measured with the simulators on one machine with" in simulator_section and "upgrade.yml" not in simulator_section
     (folder / "real" / "operations.jsonl").unlink()
     assert figures.main([str(folder), str(document)]) == 0
     assert document.read_text().split(MARKERS[0])[0] == real_section
