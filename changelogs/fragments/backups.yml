@@ -7,6 +7,7 @@ bugfixes:
   - schedule_backups.yml - takes a first snapshot and fails if it can't. Run it once on members that already have the timer.
   - restore.yml - new tables no longer get the IDs, and so the rows, of lost tables.
   - restore.yml, restore_data.yml, repair.yml - a table that only HoraeMeta lists no longer keeps its shard from opening.
+  - restore.yml - no longer asks for ``horaedb_forget_tables`` only because a data node has been running since before its tables were created.
   - backup_data.yml - refuses a target on the system disk or the data disk, unless ``horaedb_data_backup_same_disk`` is true.
   - backup.yml, restore.yml, report.yml, support.yml - relative paths start in the working directory.
   - backup.yml - the copy on the controller is readable only by its owner, and the run prints its name.

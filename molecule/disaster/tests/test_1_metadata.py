@@ -44,6 +44,34 @@ def restore_from(source: object) -> dict[str, Any]:
     return {"extra": {"horaemeta_restore_from": str(source)}}
 
 
+def test_tables_created_and_dropped_since_the_snapshot_are_reconciled(operator: Operator, cluster: Cluster, machines: Machines) -> None:
+    """A dropped table doesn't keep its shard from opening, and a new table doesn't show a lost table's rows after a restart.
+    This test runs first, so that the data nodes' processes are older than all tables.
+    """
+    endpoint, kept = cluster.sql("db1"), Rows(cluster, "kept")
+    kept.write()
+    dropped_tables = spread(cluster, "gone")
+    operator.done("backup")
+    for [table] in dropped_tables.values():
+        sql(endpoint, "DROP TABLE %s" % table)
+    # HoraeMeta reserves table IDs in blocks of 20, and a new leader starts with the next block.
+    cluster.move_leader(next(member for member in cluster.members if member != cluster.leader()))
+    Rows(cluster, "lost").write()
+    wipe(machines, cluster.members)
+    restored = operator.done("restore", **restore_from("newest"))
+    assert sorted(re.findall(r"Removed from HoraeMeta, [^:]*: (\w+)", restored.output)) == sorted(table for [table] in dropped_tables.values())
+    new = Rows(cluster, "new")
+    new.write(rows=2)
+    crashed = time.monotonic()
+    for host in cluster.nodes:
+        machines.crash(host, "horaedb")
+    cluster.assert_whole(90)
+    assert min(process(machines.on(host), "horaedb").started for host in cluster.nodes) > crashed
+    kept.assert_kept()
+    for table in new.owners.values():
+        assert len(sql(endpoint, "SELECT value FROM %s" % table)["rows"]) == 2
+
+
 def test_wiped_members_are_restored_from_a_backup(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, tmp_path: Path
 ) -> None:
@@ -105,11 +133,11 @@ def test_the_last_member_with_a_disk_restores_the_others(operator: Operator, clu
     assert operator.done("site").changed == 0
 
 
-def test_metadata_come_back_on_fewer_members_while_a_host_is_dead(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
+def test_metadata_is_restored_on_fewer_members_while_a_host_is_dead(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
     """A restore doesn't need every host, and a host that returns with its old metadata doesn't disturb the others."""
     view = cluster.assert_whole()
     survivors: dict[str, Any] = {"groups": {"horaemeta": ["meta2", "meta3"]}}
-    with load.phase("`restore.yml` on two members, the third one's host is dead, and `replace_member.yml`"):
+    with load.phase("`restore.yml` on two members, the third host is dead, and `replace_member.yml`"):
         wipe(machines, ["meta2"])
         with machines.without_power("meta1"):
             operator.done("restore", **restore_from("newest"), **survivors)
@@ -119,32 +147,6 @@ def test_metadata_come_back_on_fewer_members_while_a_host_is_dead(operator: Oper
         assert cluster.assert_whole(90) == view
         until(load.writer.refused, 30)
     assert operator.done("site").changed == 0
-
-
-def test_tables_created_and_dropped_since_the_snapshot_are_reconciled(operator: Operator, cluster: Cluster, machines: Machines) -> None:
-    """A dropped table doesn't keep its shard from opening, and a new table doesn't show a lost table's rows after a restart."""
-    endpoint, kept = cluster.sql("db1"), Rows(cluster, "kept")
-    kept.write()
-    dropped_tables = spread(cluster, "gone")
-    operator.done("backup")
-    for [table] in dropped_tables.values():
-        sql(endpoint, "DROP TABLE %s" % table)
-    # HoraeMeta reserves table IDs in blocks of 20, and a new leader starts with the next block.
-    cluster.move_leader(next(member for member in cluster.members if member != cluster.leader()))
-    Rows(cluster, "lost").write()
-    wipe(machines, cluster.members)
-    restored = operator.done("restore", **restore_from("newest"))
-    assert sorted(re.findall(r"Removed from HoraeMeta, [^:]*: (\w+)", restored.output)) == sorted(table for [table] in dropped_tables.values())
-    new = Rows(cluster, "new")
-    new.write(rows=2)
-    crashed = time.monotonic()
-    for host in cluster.nodes:
-        machines.crash(host, "horaedb")
-    cluster.assert_whole(90)
-    assert min(process(machines.on(host), "horaedb").started for host in cluster.nodes) > crashed
-    kept.assert_kept()
-    for table in new.owners.values():
-        assert len(sql(endpoint, "SELECT value FROM %s" % table)["rows"]) == 2  # type: ignore[arg-type]
 
 
 def test_a_repair_completes_an_interrupted_restore(operator: Operator, cluster: Cluster, keys: Keys, machines: Machines) -> None:

@@ -45,14 +45,14 @@ class UnopenedTables:
     """The tables that keep a data node's shards from opening.
 
     missing: tables that HoraeMeta lists and the node doesn't have. mapped: the node's shards. listed: number of tables in these shards.
-    stuck: a shard stays closed until the node's next start. proved: the node has opened a table that is older than its process, so its disk is the right one.
+    stuck: a shard stays closed until the node's next start. has_old_tables: the node has opened a table that proves that its disk is the right one.
     """
 
     missing: Tuple[TableEntry, ...]
     mapped: Tuple[int, ...]
     listed: int
     stuck: bool
-    proved: bool
+    has_old_tables: bool
 
 
 class TableAgreement:
@@ -76,7 +76,7 @@ class TableAgreement:
         unopened, node = self.find_unopened(0 if check_mode else PATIENCE), self._node
         names = [table.name for table in unopened.missing]
         # An unmounted disk or an unavailable bucket looks the same.
-        is_certain = unopened.proved and node.wal == node.store == "Local"
+        is_certain = unopened.has_old_tables and node.wal == node.store == "Local"
         if names and not is_certain and not consent:
             raise TablesUnknown(
                 "%s doesn't have %d of the %d tables that HoraeMeta lists there (%s), so their shards can't be opened. Check that its disk is mounted and its "
@@ -110,9 +110,10 @@ class TableAgreement:
         wait(poll, patience, INTERVAL, clock=clock)
         tables = self._tables_by_shard(mapped)
         missing = tuple(table for shard, entries in tables.items() for table in entries if (table.id, shard) in refused)
-        stuck, started = {shard for _table, shard in refused}, process_start(self._log)
-        old = [table for shard, entries in tables.items() if shard not in stuck for table in entries if started and table.created < started.timestamp()]
-        return UnopenedTables(missing, tuple(mapped), sum(map(len, tables.values())), bool(stuck), bool(old))
+        stuck = {shard for _table, shard in refused}
+        opened = [table for shard, entries in tables.items() if shard not in stuck for table in entries]
+        has_old_tables = contains_old_table(opened, missing, process_start(self._log))
+        return UnopenedTables(missing, tuple(mapped), sum(map(len, tables.values())), bool(stuck), has_old_tables)
 
     def forget(self, unopened: UnopenedTables) -> None:
         """Delete the metadata of the missing tables. Compare their ids, because another table may have the same name now."""
@@ -134,6 +135,17 @@ class TableAgreement:
         if leader is None:
             raise TablesUnknown("HoraeMeta has no leader. Run horaedb.cluster.status")
         return HoraeMeta(leader.api, Client(self._timeout))
+
+
+def contains_old_table(opened: Sequence[TableEntry], missing: Sequence[TableEntry], started: Optional[datetime]) -> bool:
+    """Return True if an opened table is older than the node's process, or than all missing tables.
+
+    A node whose disk isn't mounted only has tables that were created since its start, and it lacks all older tables.
+    """
+    limits = [started.timestamp()] if started else []
+    if missing:
+        limits.append(min(table.created for table in missing))
+    return any(table.created < limit for table in opened for limit in limits)
 
 
 def refused_tables(log: str) -> Set[Tuple[int, int]]:

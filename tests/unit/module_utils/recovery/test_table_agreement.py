@@ -41,12 +41,17 @@ class TableWorld(World):
         super().__init__()
         # In milliseconds; half a minute before most processes in these tests start.
         self.created_at = int((time.time() - 30) * 1000)
+        # By table id: milliseconds that the table is younger than the others.
+        self.younger: dict[int, int] = {}
         self.listed = {0: {10: "kept"}, 3: {11: "dropped", 12: "also_kept"}, 6: {}}
 
     def answer_more(self, host: str, method: str, path: str, body: Any) -> Any:
         if path == "/api/v1/getShardTables":
             entries = {
-                shard: [{"ID": number, "Name": name, "CreatedAt": self.created_at, "PartitionInfo": {}} for number, name in tables.items()]
+                shard: [
+                    {"ID": number, "Name": name, "CreatedAt": self.created_at + self.younger.get(number, 0), "PartitionInfo": {}}
+                    for number, name in tables.items()
+                ]
                 for shard, tables in self.listed.items()
             }
             return ok({str(shard): {"Shard": {}, "Tables": tables} for shard, tables in entries.items()})
@@ -78,7 +83,7 @@ def test_only_the_table_that_blocks_its_shard_is_forgotten(tables: TableWorld, t
         stream.write(MISSING_TABLE_LINE % (11, 3))
     report = agreement(tables, log).find_unopened(0)
     assert ([table.name for table in report.missing], report.mapped, report.listed) == (["dropped"], (0, 3, 6), 3)
-    assert report.stuck and report.proved
+    assert report.stuck and report.has_old_tables
     tables.listed[3] = {12: "also_kept", 13: "dropped"}
     agreement(tables, log).forget(report)
     assert tables.listed[3] == {12: "also_kept", 13: "dropped"}
@@ -98,7 +103,25 @@ def test_a_newly_created_table_does_not_prove_the_disk_is_mounted(tables: TableW
     log.write_text(START_LINE + started + "".join(2 * MISSING_TABLE_LINE % (*2 * missing,) for missing in ((10, 0), (11, 3), (12, 3))))
     tables.listed[6] = {20: "made_since"}
     report = agreement(tables, log).find_unopened(0)
-    assert len(report.missing) == 3 and not report.proved
+    assert len(report.missing) == 3 and not report.has_old_tables
+
+
+@pytest.mark.parametrize("log_has_start", [True, False], ids=["node never restarted", "log rotated"])
+@pytest.mark.parametrize(
+    ("younger", "is_proof"),
+    [({11: 1000, 12: 1000}, True), ({10: 1000}, False), ({10: 1000, 12: 2000}, False)],
+    ids=["older than all missing tables", "younger", "between two missing tables"],
+)
+def test_a_table_that_is_older_than_the_missing_tables_proves_the_disk_is_mounted(
+    tables: TableWorld, tmp_path: pathlib.Path, younger: dict[int, int], is_proof: bool, log_has_start: bool
+) -> None:
+    """A restore of the metadata doesn't ask for consent only because the node has been running longer than its tables exist."""
+    log = tmp_path / "horaedb.log"
+    tables.nodes["db1"].shards[3], tables.younger = "Opening", younger
+    started = (datetime.now() - timedelta(seconds=60)).strftime("%Y-%m-%d %H:%M:%S.000 INFO [src/server/src/server.rs:1] started\n")
+    log.write_text((START_LINE + started if log_has_start else "") + "".join(2 * MISSING_TABLE_LINE % (*2 * ids,) for ids in ((11, 3), (12, 3))))
+    report = agreement(tables, log).find_unopened(0)
+    assert (len(report.missing), report.has_old_tables) == (2, is_proof)
 
 
 @pytest.mark.parametrize(("store", "consent", "forgotten"), [("Local", False, False), ("Local", True, True), ("S3", False, False), ("S3", True, True)])
