@@ -11,12 +11,13 @@ from typing import Any
 
 import pytest
 
+from lab.reports import ONLY_SIMULATORS
 from tests.support.cluster import Cluster, until
-from tests.support.hangs import CURES
+from tests.support.hangs import CURES, Hangs
 from tests.support.keys import Keys
 from tests.support.keys import leader as agreed_leader
 from tests.support.kills import inside_procedure
-from tests.support.load import Load
+from tests.support.load import Load, daemons_of
 from tests.support.machines import KEEPER, Machines
 from tests.support.operator import Operator, once
 from tests.support.services import events, port_in_use
@@ -26,51 +27,54 @@ from tests.support.traffic import Refused, get, post
 JOINING = {"meta2": ("join", "promote"), "meta3": ("start",)}
 
 LEAVING = {
-    "with the lock alone": ("TASK [horaedb.cluster.preflight : Validate the cluster]",),
-    "out of the members": ("Remove the member from the cluster]", "changed: [meta1]"),
-    "with proxies that are to forget it": ("Apply the proxy's desired state", "changed: [db"),
-    "with the first that has": (": Restart the data node]", "changed: [db"),
-    "as it is proved": ("test it and release the lock",),
-    "while the only member restarts": ("Restart the only member", "changed: [db"),
+    "the lock is acquired": ("TASK [horaedb.cluster.preflight : Validate the cluster]",),
+    "the member is removed": ("Remove the member from the cluster]", "changed: [meta1]"),
+    "the proxies are staged": ("Apply the proxy's desired state", "changed: [db"),
+    "the first data node is restarted": (": Restart the data node]", "changed: [db"),
+    "the final test begins": ("test it and release the lock",),
+    "the only member restarts": ("Restart the only member", "changed: [db"),
 }
 
 
-class Margin(threading.Thread):
-    """Counts several times a second how many listed members don't answer."""
+class MissingMembers(threading.Thread):
+    """Records several times a second which voting members don't answer."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, keys: Keys) -> None:
         super().__init__(daemon=True)
         self._addresses = list(cluster.members.values())
-        self._stop_asking = threading.Event()
-        self.missing: list[int] = []
+        self._keys = keys
+        self._finished = threading.Event()
+        self.samples: list[set[str]] = []
 
     def run(self) -> None:
-        while not self._stop_asking.wait(0.3):
-            voters = next((member_urls for address in self._addresses if (member_urls := _listed(address))), None)
+        while not self._finished.wait(0.3):
+            voters = next((urls for address in self._addresses if (urls := _voters(address))), None)
             if voters:
-                self.missing.append(sum(not _answers(urls) for urls in voters))
+                self.samples.append({name for name, urls in voters.items() if not _answers(urls)})
 
     @contextmanager
-    def kept(self, keys: Keys) -> Iterator[None]:
-        """Check that at most one member is missing. If the replaced member was the leader, its successor may hang and has to be ended as well."""
-        earlier_cures = keys.below(CURES)
+    def at_most_one(self, replaced: str) -> Iterator[None]:
+        """Check that at most one member is missing at a time. The only exception is a hung leader that is ended while `replaced` is down."""
+        earlier_cures = self._keys.below(CURES)
         self.start()
         try:
             yield
         finally:
-            self._stop_asking.set()
+            self._finished.set()
             self.join(10)
-        was_cured = bool(keys.below(CURES).keys() - earlier_cures.keys())
-        assert len(self.missing) > 10 and max(self.missing) <= (2 if was_cured else 1), self.missing
+        allowed_pairs = [{replaced, cure["member"]} for key, cure in self._keys.below(CURES).items() if key not in earlier_cures]
+        assert len(self.samples) > 10
+        assert [missing for missing in self.samples if len(missing) > 1 and missing not in allowed_pairs] == []
 
 
-def _listed(address: str) -> list[Sequence[str]] | None:
-    """Return the client URLs of each voting member, according to the member at this address."""
+def _voters(address: str) -> dict[str, Sequence[str]] | None:
+    """Return the client URLs of each voting member by its name, according to the member at this address."""
     try:
-        answer = post("http://%s:2379/v3/cluster/member/list" % address, {}, timeout=1)
-        return [member.get("clientURLs", []) for member in answer["members"] if not member.get("isLearner")]  # type: ignore[index]
+        members = post("http://%s:2379/v3/cluster/member/list" % address, {}, timeout=1)["members"]
     except (Refused, KeyError):
         return None
+    # A member has no name before its first start.
+    return {member.get("name") or member["ID"]: member.get("clientURLs", []) for member in members if not member.get("isLearner")}
 
 
 def _answers(urls: Sequence[str]) -> bool:
@@ -94,7 +98,7 @@ def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, k
     def replace_another() -> None:
         refused.append(operator.refused("replace_member", extra={"horaemeta_replace": "meta1"}, expect=("replace_member.yml", "by")))
 
-    with load.phase("`replace_member.yml`, the disk of %s was lost" % member), Margin(cluster).kept(keys):
+    with load.phase("`replace_member.yml`, the disk of %s was lost" % member), MissingMembers(cluster, keys).at_most_one(member):
         wipe(machines, member)
         # While the last member joins, request another replacement, which must be refused.
         meanwhile = once("Check whether the member needs", do=replace_another) if member == "meta3" else None
@@ -103,6 +107,20 @@ def test_each_member_is_replaced_in_turn(operator: Operator, cluster: Cluster, k
     # A data node may crash when the leader is lost, but no data node and no other member may be stopped on purpose.
     others = [(host, "horaemeta") for host in cluster.members if host != member] + [(host, "horaedb") for host in cluster.nodes]
     assert [place for place in others if any(event.what == "Stopping" for event in events(machines.on(place[0]), place[1], began))] == []
+
+
+def test_the_leader_is_replaced_while_its_successor_hangs(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines) -> None:
+    """The hung member is ended although the quorum depends on it, and the replacement succeeds. The real HoraeMeta does this at random."""
+    if daemons_of(cluster) == "real":
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
+    view, missing = cluster.assert_whole(), MissingMembers(cluster, keys)
+    cluster.move_leader("meta2")
+    hangs = Hangs(cluster, keys, machines.on)
+    with load.phase("`replace_member.yml`, and the new leader hangs"), hangs.met("meta1", "meta3", least=1), missing.at_most_one("meta2"):
+        wipe(machines, "meta2")
+        operator.done("replace_member", extra={"horaemeta_replace": "meta2"})
+    assert max(map(len, missing.samples)) == 2
+    assert cluster.assert_whole() == view
 
 
 def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
@@ -132,13 +150,13 @@ def test_three_become_one_and_three_again(operator: Operator, cluster: Cluster, 
             for function in functions:
                 operator.killed("replace_member", at={function: inside_procedure(machines.on(host), host, function)}, **join)
             if host == "meta3":
-                operator.killed("replace_member", at={"with its vote": ("Add the member to the cluster", "changed: [meta3]")}, **join)
+                operator.killed("replace_member", at={"the member has its vote": ("Add the member to the cluster", "changed: [meta3]")}, **join)
             operator.done("replace_member", **join)
             if host == "meta2":
                 # With two members, stopping one ends the quorum, and the lock can't be renewed. An interrupted run leaves the member stopped; after a
                 # failed command it is restarted.
                 down: dict[str, Any] = {"extra": {"horaedb_downtime_command": "test -e /srv/fixed"}, "groups": join["groups"]}
-                operator.killed("downtime", "--limit", "meta2", at={"at work": ("Run the operator's command",)}, **down)
+                operator.killed("downtime", "--limit", "meta2", at={"the command runs": ("Run the operator's command",)}, **down)
                 assert not machines.runs("meta2", "horaemeta")
                 operator.refused("downtime", expect=("meta", "non-zero return code"), **down)
                 assert machines.runs("meta1", "horaemeta") and machines.runs("meta2", "horaemeta")
@@ -160,7 +178,7 @@ def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster
     with machines.without_power("meta3"):
         # If one of four members is dead, none of the others may be missing.
         operator.refused("replace_member", "--limit", "!meta3", expect=("meta3 is down", "remove_member"), **wider)
-        with load.phase("`replace_member.yml`, another host in the place of a dead one"):
+        with load.phase("`replace_member.yml`, a new host replaces a dead host"):
             with port_in_use(machines.on("spare"), 2380):
                 operator.refused("replace_member", extra={"horaemeta_replace": "meta3"}, expect=("connection.port", "port 2380"), **on_spare)
             operator.done("replace_member", extra={"horaemeta_replace": "meta3"}, **on_spare)
@@ -188,7 +206,7 @@ def test_three_become_five_and_three_again(operator: Operator, cluster: Cluster,
     assert operator.done("site", **five).changed == 0
     leader = wide.leader()
     with machines.without_power(leader), machines.without_power(next(host for host in cluster.members if host != leader)):
-        until(lambda: None if agreed_leader(wide) not in (None, leader) else "the three that are left have no leader", 30)
+        until(lambda: None if agreed_leader(wide) not in (None, leader) else "the three remaining members have no leader", 30)
         load.assert_kept()
     assert wide.assert_whole(60) == view
     with load.phase("`remove_member.yml`, five members to three"):
