@@ -3,7 +3,7 @@
   horaedb.cluster.topology_check:
     live: false
     brief: true
-  register: __maintenance_checked
+  register: __validated # noqa var-naming[no-role-prefix] (the same result as in validate.yml)
   run_once: true
 
 - name: Refuse remote storage
@@ -11,7 +11,7 @@
     msg: >-
       The data of {{ inventory_hostname }} is in remote storage, so a copy of its disk would contain no rows. Back up the remote storage itself, and HoraeMeta's
       metadata with horaedb.cluster.backup. No host has been touched.
-  when: inventory_hostname in __maintenance_checked.topology.nodes | rejectattr('store_dir') | rejectattr('wal_dir') | map(attribute='host')
+  when: inventory_hostname in __validated.topology.nodes | rejectattr('store_dir') | rejectattr('wal_dir') | map(attribute='host')
 
 - name: Check that a backup directory was given
   ansible.builtin.fail:

@@ -15,13 +15,13 @@
     live: false
     brief: true
     states: "{{ {inventory_hostname: preflight_host.state} }}"
-  register: __maintenance_checked
+  register: __validated # noqa var-naming[no-role-prefix] (the same result as in validate.yml)
 
 # plugins/module_utils/procedures/lost_disk.py
 - name: Check the lost data
   horaedb.cluster.procedure:
     name: "{{ 'check_restore' if maintenance_data == 'restore' else 'check_loss' }}"
-    topology: "{{ __maintenance_checked.topology_json }}"
+    topology: "{{ __validated.topology_json }}"
     options: >-
       {{ dict(archive=horaedb_data_restore_from | default('')) if maintenance_data == 'restore'
          else dict(host_state=preflight_host.state, confirmation=horaedb_lost_disk | default('')) }}

@@ -9,7 +9,7 @@
       # A playbook that only uses the roles has no lock and no journal entry.
       when: preflight_result.operation | default(none) is not none
 
-    - name: Clean up after the playbook
+    - name: Clean up after a failed data backup
       ansible.builtin.include_role:
         name: horaedb.cluster.horaedb
         tasks_from: release_copies

@@ -1,5 +1,5 @@
 ---
-# Calls renew_lock in plugins/module_utils/records/operation_lock.py, before a change that is no procedure. Procedures call it themselves.
+# Calls renew_lock in plugins/module_utils/records/operation_lock.py before ordinary tasks change a host. Procedures renew the lock themselves.
 - name: Renew the operation lock
   horaedb.cluster.operation:
     state: step

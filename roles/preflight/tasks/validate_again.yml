@@ -3,7 +3,7 @@
   ansible.builtin.include_tasks: end_hung_members.yml
   loop: "{{ [1, 2, 3] if preflight_result.hung else [] }}"
   loop_control:
-    loop_var: __preflight_round
+    loop_var: _  # Unused. The included tasks need `item` for their own loops.
   run_once: true
 
 - name: Start over after a first deployment that failed
