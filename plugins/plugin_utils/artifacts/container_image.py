@@ -15,7 +15,7 @@ import json
 import os
 import pathlib
 import tarfile
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import IO, Any, Optional
 
@@ -27,8 +27,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_bi
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_layers import Archive, archive_files, layers_of, manifest_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import OCI_ARCHIVE, ImageReference, image_reference
 
-_REGISTRY = "docker.io"
-_SMALL = 4 << 20
+# Bytes. Only small JSON files are read from an archive.
+_JSON_LIMIT = 4 << 20
 
 
 @dataclass(frozen=True)
@@ -75,20 +75,12 @@ def host_image(image: Mapping[str, Any], find: Callable[[str], str], architectur
             "%s has no digest. Each host pulls the image itself, so a tag could give each host a different image. Append the digest, %s@sha256:..., "
             "as `skopeo inspect --format '{{.Digest}}' %s` prints it." % (reference, reference, reference)
         )
-    return HostImage("%s@%s" % (qualified(reference.name), reference.digest))
+    return HostImage("%s@%s" % (reference.qualified_name, reference.digest))
 
 
 def named(src: Any) -> str:
     """Return one or several sources for messages, without passwords."""
     return ", ".join(redact_url(source) if "://" in source else source for source in map(str, src if isinstance(src, list) else [src]))
-
-
-def qualified(name: str) -> str:
-    """Add the registry to the name, so that the configuration of engine and host can't select another one."""
-    first, slash, _rest = name.partition("/")
-    if slash and ("." in first or ":" in first or first == "localhost"):
-        return name
-    return "/".join((_REGISTRY, name) if slash else (_REGISTRY, "library", name))
 
 
 def packages_of(engine: str) -> list[dict[str, str]]:
@@ -146,7 +138,10 @@ def _docker_config(archive: tarfile.TarFile, source: ImageReference) -> str:
     if source.digest:
         raise ValueError("a Docker archive has no digest of its image; horaemeta_checksum or horaedb_checksum pins the file")
     tags = [[str(tag).rpartition(":")[2] for tag in image.get("RepoTags") or ()] for image in images]
-    return str(images[_image_index(tags, source.tag)]["Config"])
+    matches = [index for index, names in enumerate(tags) if not source.tag or source.tag in names]
+    if len(matches) != 1:
+        raise ValueError("it has %d images%s" % (len(matches), " with the tag " + source.tag if source.tag else "; write path:tag to choose one"))
+    return str(images[matches[0]]["Config"])
 
 
 def _oci_config(archive: tarfile.TarFile, source: ImageReference, architecture: str) -> str:
@@ -154,17 +149,9 @@ def _oci_config(archive: tarfile.TarFile, source: ImageReference, architecture: 
     return "blobs/" + str(manifest["config"]["digest"]).replace(":", "/")
 
 
-def _image_index(tags: Sequence[Sequence[str]], tag: str) -> int:
-    matches = [index for index, names in enumerate(tags) if not tag or tag in names]
-    if len(matches) != 1:
-        raise ValueError("it has %d images%s" % (len(matches), " with the tag " + tag if tag else "; write path:tag to choose one"))
-    return matches[0]
-
-
 def _member(archive: tarfile.TarFile, name: str) -> bytes:
-    names = {member.name[2:] if member.name.startswith("./") else member.name: member for member in archive.getmembers()}
+    names = {member.name.removeprefix("./"): member for member in archive.getmembers()}
     stream = archive.extractfile(names[name]) if name in names else None
     if stream is None:
         raise ValueError("it has no %s" % name)
-    # Only small JSON files are read.
-    return stream.read(_SMALL)
+    return stream.read(_JSON_LIMIT)

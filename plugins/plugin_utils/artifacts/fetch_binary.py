@@ -12,6 +12,7 @@ from __future__ import annotations
 import http.client
 import os
 import pathlib
+import shutil
 import urllib.error
 import urllib.parse
 from dataclasses import dataclass, field, replace
@@ -41,12 +42,14 @@ class Artifact(Protocol):
 
     def sha256(self) -> str: ...
 
-    def size(self) -> int: ...
+    def size(self) -> int:
+        return 0
 
     def local(self) -> pathlib.Path: ...
 
     def remarks(self) -> List[str]:
         """Return warnings about a usable source."""
+        return []
 
 
 @dataclass(frozen=True)
@@ -106,7 +109,7 @@ def _source(src: str, binary: Mapping[str, Any], expected: str | None, find: Cal
 
 
 @dataclass(frozen=True)
-class LocalFile:
+class LocalFile(Artifact):
     """A file on the controller."""
 
     path: pathlib.Path
@@ -129,12 +132,9 @@ class LocalFile:
         self.sha256()
         return self.path
 
-    def remarks(self) -> List[str]:
-        return []
-
 
 @dataclass(frozen=True)
-class Download:
+class Download(Artifact):
     """A file at an http, https or file URL with a known digest. It is downloaded only if the cache lacks it."""
 
     url: str
@@ -145,18 +145,9 @@ class Download:
     def sha256(self) -> str:
         return self.expected
 
-    def size(self) -> int:
-        return 0
-
     def local(self) -> pathlib.Path:
         with locked(self.cache / "artifacts" / self.expected):
-            return cached_file(self.cache, self.expected) or keep(self.cache, self._fetch, self._check)
-
-    def remarks(self) -> List[str]:
-        return []
-
-    def _fetch(self, stream: IO[bytes]) -> None:
-        fetch(self.url, stream, self.open_url)
+            return cached_file(self.cache, self.expected) or keep(self.cache, lambda stream: fetch(self.url, stream, self.open_url), self._check)
 
     def _check(self, actual: str) -> None:
         if actual != self.expected:
@@ -167,7 +158,7 @@ class Download:
 
 
 @dataclass(frozen=True)
-class UncheckedDownload:
+class UncheckedDownload(Artifact):
     """A file at a URL without a checksum, which the operator has permitted. It is downloaded once per run."""
 
     url: str
@@ -177,9 +168,6 @@ class UncheckedDownload:
 
     def sha256(self) -> str:
         return once_in_a_run(self.cache, self.run, self.url, lambda: self._fetched().name)
-
-    def size(self) -> int:
-        return 0
 
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()
@@ -196,7 +184,7 @@ class UncheckedDownload:
 
 
 @dataclass(frozen=True)
-class Mirrors:
+class Mirrors(Artifact):
     """Several sources of one program, tried in their order."""
 
     sources: Sequence[Artifact]
@@ -204,9 +192,6 @@ class Mirrors:
 
     def sha256(self) -> str:
         return self._first(lambda source: source.sha256())
-
-    def size(self) -> int:
-        return 0
 
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()
@@ -220,9 +205,8 @@ class Mirrors:
         return self._first(matching_file)
 
     def remarks(self) -> List[str]:
-        return ["A mirror failed, so the next one was used. %s" % failure for failure in self.failures] + self._first(
-            lambda source: source.remarks()
-        )
+        failures = ["A mirror failed, so the next one was used. %s" % failure for failure in self.failures]
+        return failures + self._first(lambda source: source.remarks())
 
     def _first(self, request: Callable[[Artifact], T]) -> T:
         failures = []
@@ -241,8 +225,7 @@ def fetch(url: str, stream: IO[bytes], open_url: Callable[..., Any]) -> None:
     """Write the content of a URL to the stream."""
     try:
         with open_url(url, timeout=_TIMEOUT, http_agent="horaedb.cluster") as response:
-            for chunk in iter(lambda: response.read(_CHUNK), b""):
-                stream.write(chunk)
+            shutil.copyfileobj(response, stream, _CHUNK)
             length = int(response.headers.get("Content-Length") or stream.tell())
     except urllib.error.HTTPError as error:
         raise Refused("%s answers %d %s: check the address." % (redact_url(url), error.code, error.reason)) from error

@@ -106,7 +106,7 @@ def manifest_of(files: Files, tag: str, digest: str, architecture: str) -> Any:
 def _oci_layers(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:
     manifest = manifest_of(files, tag, digest, architecture)
     _check_architecture(_document(files, manifest["config"]), architecture)
-    return [_layer(files, entry) for entry in manifest["layers"]]
+    return [Layer(files, _blob(entry["digest"]), _hex(entry["digest"]), int(entry["size"])) for entry in manifest["layers"]]
 
 
 def _entry_by_tag(entries: Sequence[Mapping[str, Any]], tag: str) -> Mapping[str, Any]:
@@ -151,10 +151,6 @@ def _check_architecture(config: Mapping[str, Any], architecture: str) -> None:
     built_for = config.get("architecture")
     if built_for and built_for != architecture:
         raise Refused("it is built for %s instead of %s (horaedb_cluster_image_architecture)." % (built_for, architecture))
-
-
-def _layer(files: Files, entry: Mapping[str, Any]) -> Layer:
-    return Layer(files, _blob(entry["digest"]), _hex(entry["digest"]), int(entry["size"]))
 
 
 def _docker_layers(files: Files, tag: str, digest: str, architecture: str) -> list[Layer]:

@@ -38,14 +38,14 @@ class ImageProgram:
     def sha256(self) -> str:
         if self.expected:
             return self.expected
-        digest_file = self._note()
+        digest_file = self._digest_file()
         return digest_file.read_text(encoding="ascii") if digest_file.exists() else self.local().name
 
     def size(self) -> int:
         return 0
 
     def local(self) -> pathlib.Path:
-        digest_file = self._note()
+        digest_file = self._digest_file()
         with cache.locked(digest_file):
             if digest_file.exists():
                 cached = cache.cached_file(self.cache, digest_file.read_text(encoding="ascii"))
@@ -78,7 +78,7 @@ class ImageProgram:
             return self.reference.digest
         return cache.once_in_a_run(self.cache, self.run, str(self.reference), lambda: self.client.digest(self.reference))
 
-    def _note(self) -> pathlib.Path:
+    def _digest_file(self) -> pathlib.Path:
         # An archive's digest doesn't identify one of its images; a registry's digest does.
         archive_reference = str(self.reference) if self.reference.archive else ""
         key = json.dumps([self._digest(), archive_reference, self.path, self.client.architecture])
@@ -86,20 +86,17 @@ class ImageProgram:
 
     def _extract(self, stream: IO[bytes]) -> None:
         # The digest file is locked, so an existing directory is from an interrupted run.
-        scratch = self._note().with_suffix(".part")
+        scratch = self._digest_file().with_suffix(".part")
+        # For a registry, skopeo selects the image and checks its digest, and it may convert the manifest.
+        tag, digest = (self.reference.tag, self.reference.digest) if self.reference.archive else ("", "")
         try:
             with self._files(scratch) as files:
-                layers = layers_of(files, self.reference.tag if self.reference.archive else "", self._in_files(), self.client.architecture)
-                extract(layers, self.path, stream.write)
+                extract(layers_of(files, tag, digest, self.client.architecture), self.path, stream.write)
         except Refused as refused:
             message = str(refused)
             raise Refused(message if message.startswith(str(self.reference)) else "%s: %s" % (self.reference, message)) from None
         finally:
             shutil.rmtree(scratch, ignore_errors=True)
-
-    def _in_files(self) -> str:
-        # skopeo has already checked the digest, and may have converted the manifest.
-        return self.reference.digest if self.reference.archive else ""
 
     @contextlib.contextmanager
     def _files(self, scratch: pathlib.Path) -> Iterator[Files]:

@@ -10,7 +10,7 @@ Pure. The image itself isn't accessed.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 
@@ -19,6 +19,7 @@ OCI_ARCHIVE = "oci-archive"
 DOCKER_ARCHIVE = "docker-archive"
 
 _PREFIXES = {"docker://": REGISTRY, "oci-archive:": OCI_ARCHIVE, "docker-archive:": DOCKER_ARCHIVE}
+_DOCKER_HUB = "docker.io"
 _PART = r"[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*"
 # As in docker: a registry needs a dot or a port, except localhost.
 _HOST = r"(?:(?:localhost|[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)+|\[[0-9a-fA-F:]+\])(?::[0-9]+)?|[A-Za-z0-9-]+:[0-9]+)"
@@ -41,13 +42,24 @@ class ImageReference:
         """Whether the image is a file on the controller, which needs no network."""
         return self.transport != REGISTRY
 
+    @property
+    def qualified_name(self) -> str:
+        """The name with its registry, so that the configuration of engine and host can't select another registry."""
+        first, slash, _rest = self.name.partition("/")
+        if slash and ("." in first or ":" in first or first == "localhost"):
+            return self.name
+        return "/".join((_DOCKER_HUB, self.name) if slash else (_DOCKER_HUB, "library", self.name))
+
+    @property
+    def registry(self) -> str:
+        return self.qualified_name.partition("/")[0]
+
     def at(self, digest: str) -> ImageReference:
-        return ImageReference(self.transport, self.name, self.tag, digest)
+        return replace(self, digest=digest)
 
     def exact(self) -> str:
         """Return the reference with either the digest or, without one, the tag. Some clients don't accept both."""
-        short = ImageReference(self.transport, self.name, "" if self.digest else self.tag, self.digest)
-        return str(short)
+        return str(replace(self, tag="") if self.digest else self)
 
     def __str__(self) -> str:
         prefix = next(prefix for prefix, transport in _PREFIXES.items() if transport == self.transport)
@@ -59,16 +71,16 @@ def image_reference(text: str) -> ImageReference | None:
     prefix = next((prefix for prefix in _PREFIXES if text.startswith(prefix)), None)
     if prefix is None:
         return None
-    rest, at, digest = text[len(prefix) :].rpartition("@") if "@" in text else (text[len(prefix) :], "", "")
+    transport, location = _PREFIXES[prefix], text.removeprefix(prefix)
+    rest, at, digest = location.rpartition("@") if "@" in location else (location, "", "")
     # A path may contain an @. In a registry's name it would belong to a login.
-    if at and (not _DIGEST.match(digest) or (_PREFIXES[prefix] == REGISTRY and "@" in rest)):
+    if at and (not _DIGEST.match(digest) or (transport == REGISTRY and "@" in rest)):
         # Don't repeat the text, which may be a password.
         raise Refused(
             "%s: the text after the @ is not sha256: and 64 hexadecimal digits. A login is set by "
             "horaedb_cluster_registry_username and horaedb_cluster_registry_password."
             % prefix
         )
-    transport = _PREFIXES[prefix]
     # A colon before the last slash belongs to the registry's port.
     folder, slash, last = rest.rpartition("/")
     base, colon, tag = last.partition(":")

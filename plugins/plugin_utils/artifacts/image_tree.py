@@ -18,9 +18,9 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_la
 
 _CHUNK = 1 << 20
 _ZSTD = b"\x28\xb5\x2f\xfd"
-_GONE, _EMPTIED = ".wh.", ".wh..wh..opq"
+_WHITEOUT, _OPAQUE_FOLDER = ".wh.", ".wh..wh..opq"
 # Linux has the same limit.
-_LINKS = 40
+_MAX_LINKS = 40
 
 
 @dataclass(frozen=True)
@@ -68,16 +68,16 @@ def tree_of(layers: Sequence[Layer]) -> Tree:
 
 
 def _with_layer(lower: Tree, number: int, archive: tarfile.TarFile) -> Tree:
-    """Add a layer. Its deletion marks only apply to the layers below, whatever their position in this layer."""
+    """Add a layer. Its whiteouts only apply to the layers below, whatever their position in this layer."""
     entries: Tree = {}
     deleted, emptied = set(), set()
     for position, member in enumerate(archive):
         path = _path(member.name)
         folder, name = posixpath.split(path)
-        if name == _EMPTIED:
+        if name == _OPAQUE_FOLDER:
             emptied.add(folder)
-        elif name.startswith(_GONE):
-            deleted.add(posixpath.join(folder, name[len(_GONE) :]))
+        elif name.startswith(_WHITEOUT):
+            deleted.add(posixpath.join(folder, name.removeprefix(_WHITEOUT)))
         elif member.islnk():
             # A hard link keeps its file, whatever happens to the first name later.
             target = entries.get(_path(member.linkname)) or lower.get(_path(member.linkname))
@@ -128,7 +128,7 @@ def _resolve_links(tree: Tree, path: str) -> str:
             current = posixpath.dirname(current)
         elif entry and entry.is_link:
             links += 1
-            if links > _LINKS:
+            if links > _MAX_LINKS:
                 raise Refused("%s in it is a loop of links." % path)
             current = "" if entry.target.startswith("/") else current
             rest += entry.target.split("/")[::-1]

@@ -29,7 +29,7 @@ _OTHERS = (
     (b"\xcf\xfa\xed\xfe", "a program for macOS"),
 )
 # An environment variable that only this daemon reads, so only its program contains the name (checked for 2.1.0).
-_OWN_WORD = {"horaemeta": b"DEFAULT_CLUSTER_NODE_COUNT", "horaedb": b"HORAEDB_SERVER_ADDR"}
+_MARKERS = {"horaemeta": b"DEFAULT_CLUSTER_NODE_COUNT", "horaedb": b"HORAEDB_SERVER_ADDR"}
 
 # Structures of a 64-bit ELF file that contain the required library versions. (elf.h)
 _SECTIONS, _SECTION, _NEEDED_VERSIONS = struct.Struct("<40xQ10xHH"), struct.Struct("<4xI16xQQI"), 0x6FFFFFFE
@@ -63,9 +63,9 @@ def other_daemon(path: pathlib.Path, daemon: str) -> str:
         if stream.read(len(ELF)) != ELF:
             return ""
         with mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:
-            if content.find(_OWN_WORD[daemon]) != -1:
+            if content.find(_MARKERS[daemon]) != -1:
                 return ""
-            return next((other for other, word in _OWN_WORD.items() if other != daemon and content.find(word) != -1), "")
+            return next((other for other, marker in _MARKERS.items() if other != daemon and content.find(marker) != -1), "")
 
 
 def foreign_architecture(path: pathlib.Path, machine: str) -> str:

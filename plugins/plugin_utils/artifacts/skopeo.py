@@ -23,15 +23,14 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import ImageReference
 
 # Seconds. A registry that needs longer for a digest is down. A pull may use a slow connection.
-ASK_LIMIT = 60
+INSPECT_LIMIT = 60
 PULL_LIMIT = 1800
-_HUB = "docker.io"
 _MESSAGE = re.compile(r'msg="((?:[^"\\]|\\.)*)"')
 
 _LOGIN = "it requires a login: set horaedb_cluster_registry_username and horaedb_cluster_registry_password, or log in with: skopeo login"
 
 # Word in a registry's error message -> explanation. The most specific words come first.
-_MEANINGS = (
+_EXPLANATIONS = (
     ("unauthorized", _LOGIN),
     ("authentication required", _LOGIN),
     ("denied", "this login may not read it, or there is no such image"),
@@ -66,10 +65,8 @@ class Skopeo:
 
     def digest(self, reference: ImageReference) -> str:
         """Return the digest that the tag has now. For an image with several architectures it is the digest of the index."""
-        if reference.digest:
-            return reference.digest
         # The digest is computed from the registry's original bytes.
-        manifest = self._call(["inspect", "--raw"], [reference.exact()], reference, ASK_LIMIT)
+        manifest = self._call(["inspect", "--raw"], [reference.exact()], reference, INSPECT_LIMIT)
         return "sha256:" + hashlib.sha256(manifest).hexdigest()
 
     def pull(self, reference: ImageReference, layout: pathlib.Path) -> None:
@@ -85,19 +82,18 @@ class Skopeo:
                 "%s: skopeo is not on this controller's PATH. Install it (apt-get install skopeo, dnf install skopeo), or give the image as "
                 "an archive: oci-archive:/path." % reference
             )
-        is_copy = verb[0] == "copy"
+        prefix = "--src-" if verb[0] == "copy" else "--"
         with self._login(reference) as authfile:
-            options = ["--src-tls-verify" if is_copy else "--tls-verify"]
-            options[0] += "=%s" % str(self.registry.tls_verify).lower()
+            options = ["%stls-verify=%s" % (prefix, str(self.registry.tls_verify).lower())]
             if authfile:
-                options += ["--src-authfile" if is_copy else "--authfile", authfile]
+                options += [prefix + "authfile", authfile]
             command = [program, "--override-os=linux", "--override-arch=" + self.architecture, *verb, *options, *arguments]
             try:
                 process = self.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=limit, check=False)
             except subprocess.TimeoutExpired:
                 raise Refused("%s: the registry didn't answer within %d s." % (reference, limit)) from None
         if process.returncode != 0:
-            raise Refused("%s: %s." % (reference, meaning(process.stderr.decode(errors="replace"))))
+            raise Refused("%s: %s." % (reference, explain(process.stderr.decode(errors="replace"))))
         return bytes(process.stdout)
 
     @contextlib.contextmanager
@@ -107,7 +103,7 @@ class Skopeo:
             yield ""
             return
         text = "%s:%s" % (self.registry.username, self.registry.password)
-        login = {"auths": {host_of(reference): {"auth": base64.b64encode(text.encode()).decode()}}}
+        login = {"auths": {reference.registry: {"auth": base64.b64encode(text.encode()).decode()}}}
         with tempfile.TemporaryDirectory(prefix="horaedb-login-") as folder:
             path = os.path.join(folder, "auth.json")
             with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as stream:
@@ -115,15 +111,9 @@ class Skopeo:
             yield path
 
 
-def host_of(reference: ImageReference) -> str:
-    """Return the registry's name, which is the key of its login."""
-    first, slash, _rest = reference.name.partition("/")
-    return first if slash and (first == "localhost" or set(first) & set(".:")) else _HUB
-
-
-def meaning(stderr: str) -> str:
+def explain(stderr: str) -> str:
     """Return an explanation with a remedy, followed by skopeo's last message."""
     messages = [message.replace('\\"', '"') for message in _MESSAGE.findall(stderr)] or stderr.strip().splitlines() or ["skopeo printed nothing"]
     last = messages[-1].strip().rstrip(".")
-    explanation = next((text for word, text in _MEANINGS if word.lower() in last.lower()), None)
+    explanation = next((text for word, text in _EXPLANATIONS if word.lower() in last.lower()), None)
     return "%s (%s)" % (explanation, last) if explanation else last

@@ -10,11 +10,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of, qualified
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import ImageReference
 
 from tests.support.oci import INDEX, Layout, digest_of, docker_archive, layer, member
 
 DIGEST = "sha256:" + "a" * 64
+NOT_AN_IMAGE = "podman runs images, but .* isn't an image"
 
 
 @pytest.fixture(autouse=True)
@@ -34,35 +36,36 @@ def oci_archive(path: Path, *tags: str) -> tuple[Path, list[str]]:
     return layout.archive(path / "oci.tar"), ids
 
 
-def test_an_image_in_a_registry_is_run_by_its_digest() -> None:
-    assert resolve_image("docker://registry.example.com:5000/h/horaedb-server:v2.1.0@" + DIGEST) == HostImage(
-        "registry.example.com:5000/h/horaedb-server@" + DIGEST
-    )
-
-
-def test_a_tag_alone_is_refused_with_the_command_to_find_the_digest() -> None:
-    with pytest.raises(Refused, match="has no digest.*skopeo inspect --format '{{.Digest}}' docker://apache/horaedb-server:v2.1.0"):
-        resolve_image("docker://apache/horaedb-server:v2.1.0")
+@pytest.mark.parametrize(
+    ("name", "registry", "qualified_name"),
+    [
+        ("apache/horaedb-server", "docker.io", "docker.io/apache/horaedb-server"),
+        ("tiny", "docker.io", "docker.io/library/tiny"),
+        ("localhost/tiny", "localhost", "localhost/tiny"),
+        ("registry:5000/tiny", "registry:5000", "registry:5000/tiny"),
+        ("registry.example.com:5000/h/tiny", "registry.example.com:5000", "registry.example.com:5000/h/tiny"),
+    ],
+)
+def test_an_image_in_a_registry_is_run_by_its_qualified_name_and_digest(name: str, registry: str, qualified_name: str) -> None:
+    """Without a registry in the name, podman takes it from its configuration, which may differ between hosts."""
+    assert resolve_image("docker://%s:v2.1.0@%s" % (name, DIGEST)) == HostImage("%s@%s" % (qualified_name, DIGEST))
+    assert ImageReference("docker", name).registry == registry
 
 
 @pytest.mark.parametrize(
-    ("name", "expected"),
+    ("src", "checksum", "message"),
     [
-        ("apache/horaedb-server", "docker.io/apache/horaedb-server"),
-        ("tiny", "docker.io/library/tiny"),
-        ("localhost/tiny", "localhost/tiny"),
-        ("registry:5000/tiny", "registry:5000/tiny"),
+        ("docker://apache/horaedb-server:v2.1.0", None, "has no digest.*skopeo inspect --format '{{.Digest}}' docker://apache/horaedb-server:v2.1.0"),
+        ("docker://apache/horaedb-server@" + DIGEST, DIGEST, "Remove the checksum"),
+        ("build/horaedb-server", None, NOT_AN_IMAGE),
+        ("https://example.com/horaedb-server", None, NOT_AN_IMAGE),
+        ("", None, NOT_AN_IMAGE),
+        (["docker://a/b@" + DIGEST], None, NOT_AN_IMAGE),
     ],
 )
-def test_a_name_always_has_its_registry(name: str, expected: str) -> None:
-    """Otherwise podman takes the registry from its configuration, which may differ between hosts."""
-    assert qualified(name) == expected
-
-
-@pytest.mark.parametrize("src", ["build/horaedb-server", "https://example.com/horaedb-server", "", ["docker://a/b@" + DIGEST]])
-def test_a_source_that_is_not_an_image_is_refused(src: object) -> None:
-    with pytest.raises(Refused, match="podman runs images, but .* isn't an image"):
-        resolve_image(src)
+def test_a_source_must_be_an_image_that_only_its_digest_pins(src: object, checksum: str | None, message: str) -> None:
+    with pytest.raises(Refused, match=message):
+        resolve_image(src, checksum)
 
 
 @pytest.mark.parametrize("src", ["https://me:canary@example.com/db?token=canary", ["https://me:canary@example.com/db", "/x"]])
@@ -70,11 +73,6 @@ def test_a_refused_source_is_shown_without_its_password(src: object) -> None:
     with pytest.raises(Refused, match="but https://example.com/db.* isn't an image") as caught:
         resolve_image(src)
     assert "canary" not in str(caught.value)
-
-
-def test_a_checksum_besides_a_digest_is_refused() -> None:
-    with pytest.raises(Refused, match="Remove the checksum"):
-        resolve_image("docker://apache/horaedb-server@" + DIGEST, DIGEST)
 
 
 @pytest.mark.parametrize(("transport", "make_archive"), [("oci-archive", oci_archive), ("docker-archive", docker_archive)])
@@ -153,16 +151,13 @@ def test_a_file_that_is_not_an_archive_is_refused(tmp_path: Path, content: bytes
         resolve_image("docker-archive:%s" % path)
 
 
-def test_a_docker_archive_given_as_an_oci_archive_is_refused(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("transport", "checksum", "message"), [("oci-archive", None, "index.json is missing in it"), ("docker-archive", DIGEST, "Correct the checksum")]
+)
+def test_an_archive_with_another_format_or_checksum_is_refused(tmp_path: Path, transport: str, checksum: str | None, message: str) -> None:
     path, _ids = docker_archive(tmp_path, "v1")
-    with pytest.raises(Refused, match="index.json is missing in it"):
-        resolve_image("oci-archive:%s" % path)
-
-
-def test_an_archive_with_another_checksum_is_refused(tmp_path: Path) -> None:
-    path, _ids = docker_archive(tmp_path, "v1")
-    with pytest.raises(Refused, match="Correct the checksum"):
-        resolve_image("docker-archive:%s" % path, DIGEST)
+    with pytest.raises(Refused, match=message):
+        resolve_image("%s:%s" % (transport, path), checksum)
 
 
 def test_podman_is_installed_with_crun_and_unknown_engines_are_refused() -> None:

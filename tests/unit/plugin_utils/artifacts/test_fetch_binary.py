@@ -7,13 +7,14 @@ import hashlib
 import http.server
 import os
 import pathlib
+import socket
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Iterator, List
 
 import pytest
 from ansible.module_utils.urls import open_url
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import fetch_binary
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import cache_dir, digest_of, once_in_a_run
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import (
     Download,
@@ -55,40 +56,43 @@ def server(tmp_path: pathlib.Path) -> Iterator[str]:
         httpd.shutdown()
 
 
-def artifact(cache: pathlib.Path, src: str = "", url: str = "", sha256: str = "") -> fetch_binary.Artifact:
-    return Download(url, sha256, cache, open_url) if url else LocalFile(pathlib.Path(src), sha256 or None, cache)
+@pytest.fixture
+def closed_url() -> Iterator[str]:
+    """A URL that refuses connections. Its port is reserved, but nothing listens on it."""
+    with socket.socket() as reserved:
+        reserved.bind(("127.0.0.1", 0))
+        yield "http://127.0.0.1:%d/x" % reserved.getsockname()[1]
 
 
-def test_a_file_is_hashed_once_and_again_when_it_changes(tmp_path: pathlib.Path) -> None:
-    path = tmp_path / "program"
-    path.write_bytes(CONTENT)
-    assert artifact(src=str(path), cache=tmp_path / "c").sha256() == SHA256
+@pytest.fixture
+def program(tmp_path: pathlib.Path) -> pathlib.Path:
+    (tmp_path / "program").write_bytes(CONTENT)
+    return tmp_path / "program"
+
+
+def test_a_file_is_hashed_once_and_again_when_it_changes(tmp_path: pathlib.Path, program: pathlib.Path) -> None:
+    assert LocalFile(program, None, tmp_path / "c").sha256() == SHA256
     # A fake digest in the cache proves that the second result comes from the cache.
     digest_file = next(p for p in (tmp_path / "c" / "digests").iterdir() if not p.name.endswith(".lock"))
     digest_file.write_text("remembered")
-    assert digest_of(path, tmp_path / "c") == "remembered"
-    os.utime(path, ns=(1, 1))
-    assert digest_of(path, tmp_path / "c") == SHA256
+    assert digest_of(program, tmp_path / "c") == "remembered"
+    os.utime(program, ns=(1, 1))
+    assert digest_of(program, tmp_path / "c") == SHA256
 
 
 def test_a_url_is_fetched_once_and_only_when_it_is_needed(tmp_path: pathlib.Path, server: str) -> None:
-    options = {"url": server + "/program", "sha256": SHA256, "cache": tmp_path / "c"}
-    assert artifact(**options).sha256() == SHA256 and Handler.requested_paths == []
-    assert artifact(**options).local().read_bytes() == CONTENT
-    artifact(**options).local().write_bytes(b"spoilt")
-    assert artifact(**options).local().read_bytes() == CONTENT, "a corrupt copy is fetched again"
-    threads = [threading.Thread(target=artifact(**options).local) for _ in range(4)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join(10)
+    download = Download(server + "/program", SHA256, tmp_path / "c", open_url)
+    assert download.sha256() == SHA256 and Handler.requested_paths == []
+    assert download.local().read_bytes() == CONTENT
+    download.local().write_bytes(b"corrupt")
+    assert download.local().read_bytes() == CONTENT, "a corrupt copy is fetched again"
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(Download.local, [download] * 4, timeout=10))
     assert Handler.requested_paths == ["/program"] * 2
 
 
-def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
-    path = tmp_path / "program"
-    path.write_bytes(CONTENT)
-    assert artifact(url=path.as_uri(), sha256=SHA256, cache=tmp_path / "c").local().read_bytes() == CONTENT
+def test_a_file_url_works(tmp_path: pathlib.Path, program: pathlib.Path) -> None:
+    assert Download(program.as_uri(), SHA256, tmp_path / "c", open_url).local().read_bytes() == CONTENT
 
 
 @pytest.mark.parametrize(
@@ -101,7 +105,7 @@ def test_a_file_url_works(tmp_path: pathlib.Path) -> None:
 )
 def test_a_bad_download_is_reported_and_leaves_no_file(tmp_path: pathlib.Path, server: str, path: str, words: str) -> None:
     with pytest.raises(Refused, match=words):
-        artifact(url=server + path, sha256="0" * 64, cache=tmp_path / "c").local()
+        Download(server + path, "0" * 64, tmp_path / "c", open_url).local()
     assert [p.name for p in (tmp_path / "c" / "artifacts").iterdir()] == ["0" * 64 + ".lock"]
 
 
@@ -109,12 +113,10 @@ def mirrors(tmp_path: pathlib.Path, *urls: str) -> Mirrors:
     return Mirrors([Download(url, SHA256, tmp_path / "c", open_url) for url in urls])
 
 
-def test_mirrors_are_tried_in_order_and_failures_are_reported(tmp_path: pathlib.Path, server: str) -> None:
+def test_mirrors_are_tried_in_order_and_failures_are_reported(tmp_path: pathlib.Path, server: str, closed_url: str) -> None:
     """A mirror with the wrong file must not stop the search, and must not be skipped silently."""
     (tmp_path / "www" / "other").write_bytes(b"another program")
-    source = mirrors(
-        tmp_path, server + "/missing", server + "/cut", server + "/other", "http://127.0.0.1:1/x", server + "/program", server + "/never"
-    )
+    source = mirrors(tmp_path, server + "/missing", server + "/cut", server + "/other", closed_url, server + "/program", server + "/never")
     assert source.sha256() == SHA256 and Handler.requested_paths == []
     assert source.local().read_bytes() == CONTENT
     assert Handler.requested_paths == ["/missing", "/cut", "/other", "/program"]
@@ -122,15 +124,15 @@ def test_mirrors_are_tried_in_order_and_failures_are_reported(tmp_path: pathlib.
         "/missing answers 404",
         "/cut ended after 100 of 9000",
         "/other returned a file with sha256:",
-        "127.0.0.1:1/x: Connection refused",
+        "can't fetch %s: Connection refused" % closed_url,
     )
     assert [word in remark for word, remark in zip(words, source.remarks())] == [True] * 4, source.remarks()
     assert len(source.remarks()) == 4 and "the next one was used" in source.remarks()[0]
 
 
-def test_each_failure_is_reported_if_no_mirror_has_the_file(tmp_path: pathlib.Path, server: str) -> None:
-    with pytest.raises(Refused, match="none of 2 mirrors has it: .*/missing answers 404.*127.0.0.1:1/x: Connection refused"):
-        mirrors(tmp_path, server + "/missing", "http://127.0.0.1:1/x").local()
+def test_each_failure_is_reported_if_no_mirror_has_the_file(tmp_path: pathlib.Path, server: str, closed_url: str) -> None:
+    with pytest.raises(Refused, match="none of 2 mirrors has it: .*/missing answers 404.*can't fetch %s: Connection refused" % closed_url):
+        mirrors(tmp_path, server + "/missing", closed_url).local()
 
 
 def test_mirrors_without_a_checksum_have_to_agree(tmp_path: pathlib.Path) -> None:
@@ -171,32 +173,21 @@ def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pa
 
 def test_once_in_a_run_caches_a_value_per_run(tmp_path: pathlib.Path) -> None:
     values = iter("abcd")
-    assert [once_in_a_run(tmp_path, run, "tag", lambda: next(values)) for run in ("1", "1", "2", "2", "", "")] == [
-        "a",
-        "a",
-        "b",
-        "b",
-        "c",
-        "d",
-    ]
+    assert "".join(once_in_a_run(tmp_path, run, "tag", lambda: next(values)) for run in ("1", "1", "2", "2", "", "")) == "aabbcd"
 
 
-def test_a_refused_connection_is_reported(tmp_path: pathlib.Path) -> None:
-    with pytest.raises(Refused, match="can't fetch http://127.0.0.1:1/x: Connection refused"):
-        artifact(url="http://127.0.0.1:1/x", sha256=SHA256, cache=tmp_path).local()
-
-
-def test_a_missing_file_or_a_directory_is_refused(tmp_path: pathlib.Path) -> None:
-    with pytest.raises(Refused, match="No such file"):
-        artifact(src=str(tmp_path / "missing"), cache=tmp_path / "c").sha256()
-    with pytest.raises(Refused, match="not a regular file"):
-        artifact(src=str(tmp_path), cache=tmp_path / "c").sha256()
-
-
-def test_a_wrong_checksum_of_a_local_file_names_both(tmp_path: pathlib.Path) -> None:
-    (tmp_path / "program").write_bytes(CONTENT)
-    with pytest.raises(Refused, match="sha256:%s, but .*/program on the controller has sha256:%s" % ("0" * 64, SHA256)):
-        artifact(src=str(tmp_path / "program"), sha256="0" * 64, cache=tmp_path / "c").sha256()
+@pytest.mark.usefixtures("program")
+@pytest.mark.parametrize(
+    ("name", "expected", "message"),
+    [
+        ("missing", None, "No such file"),
+        (".", None, "not a regular file"),
+        ("program", "0" * 64, "sha256:%s, but .*/program on the controller has sha256:%s" % ("0" * 64, SHA256)),
+    ],
+)
+def test_a_missing_file_a_directory_and_a_wrong_checksum_are_refused(tmp_path: pathlib.Path, name: str, expected: str | None, message: str) -> None:
+    with pytest.raises(Refused, match=message):
+        LocalFile(tmp_path / name, expected, tmp_path / "c").sha256()
 
 
 def test_credentials_in_an_address_are_not_shown() -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import io
 import json
 import pathlib
-import tarfile
 from typing import Any
 
 import pytest
@@ -19,6 +18,7 @@ from tests.support.oci import Layout, folder, hard_link, layer, member, symlink
 PATH = "/usr/bin/horaedb-server"
 OLD, NEW = member("usr/bin/horaedb-server", b"old"), member("usr/bin/horaedb-server", b"new")
 WHITEOUT = member("usr/bin/.wh.horaedb-server")
+DIFF_ID = oci.digest_of(layer(OLD, compress=False))
 
 
 @pytest.fixture
@@ -26,9 +26,9 @@ def layout(tmp_path: pathlib.Path) -> Layout:
     return Layout(tmp_path / "layout")
 
 
-def extract_program(layout: Layout, path: str = PATH, tag: str = "", digest: str = "", architecture: str = "amd64") -> bytes:
+def extract_program(layout: Layout, tag: str = "", digest: str = "", architecture: str = "amd64") -> bytes:
     out = io.BytesIO()
-    extract(layers_of(Folder(layout.path), tag, digest, architecture), path, out.write)
+    extract(layers_of(Folder(layout.path), tag, digest, architecture), PATH, out.write)
     return out.getvalue()
 
 
@@ -162,53 +162,52 @@ def test_an_invalid_index_is_refused(layout: Layout, text: str) -> None:
         extract_program(layout)
 
 
+def extract_from_archive(path: pathlib.Path, tag: str = "", digest: str = "") -> bytes:
+    out = io.BytesIO()
+    with archive_files(path) as files:
+        extract(layers_of(files, tag, digest, "amd64"), PATH, out.write)
+    return out.getvalue()
+
+
 def test_an_oci_archive_is_read_unless_it_is_truncated(layout: Layout, tmp_path: pathlib.Path) -> None:
     layout.image([layer(OLD)])
-    path, out = layout.archive(tmp_path / "image.tar"), io.BytesIO()
-    with archive_files(path) as files:
-        extract(layers_of(files, "", "", "amd64"), PATH, out.write)
-    assert out.getvalue() == b"old"
+    path = layout.archive(tmp_path / "image.tar")
+    assert extract_from_archive(path) == b"old"
     path.write_bytes(path.read_bytes()[:1500])
-    with pytest.raises(Refused, match="isn't a complete tar archive|missing|damaged"), archive_files(path) as files:
-        extract(layers_of(files, "", "", "amd64"), PATH, out.write)
+    with pytest.raises(Refused, match="isn't a complete tar archive|missing|damaged"):
+        extract_from_archive(path)
 
 
-def write_docker_save_archive(path: pathlib.Path, diff_id: str, architecture: str = "amd64") -> pathlib.Path:
+def docker_save_archive(path: pathlib.Path, diff_id: str = DIFF_ID, architecture: str = "amd64") -> pathlib.Path:
     """Write an archive in the old format of `docker save`. The second layer is a link to the first."""
     config = {"architecture": architecture, "rootfs": {"diff_ids": [diff_id, diff_id]}}
-    content = layer(OLD, compress=False)
     images = [{"Config": "c.json", "RepoTags": ["example.com/db:v1"], "Layers": ["a/layer.tar", "b/layer.tar"]}]
-    texts = {"a/layer.tar": content, "c.json": json.dumps(config).encode(), "manifest.json": json.dumps(images).encode()}
-    with tarfile.open(path, "w") as archive:
-        for name, text in texts.items():
-            info, _content = member(name, text)
-            archive.addfile(info, io.BytesIO(text))
-        archive.addfile(symlink("b/layer.tar", "../a/layer.tar")[0])
+    texts = {"a/layer.tar": layer(OLD, compress=False), "c.json": json.dumps(config).encode(), "manifest.json": json.dumps(images).encode()}
+    members = [member(name, text) for name, text in texts.items()]
+    path.write_bytes(layer(*members, symlink("b/layer.tar", "../a/layer.tar"), compress=False))
     return path
 
 
-def test_a_docker_save_archive_is_read_and_verified(tmp_path: pathlib.Path) -> None:
-    correct_id = oci.digest_of(layer(OLD, compress=False))
-    for tag, digest, diff_id, architecture, message in (
-        ("", "", correct_id, "amd64", ""),
-        ("v1", "", correct_id, "amd64", ""),
-        ("v2", "", correct_id, "amd64", "0 of its 1 images match. It contains: example.com/db:v1"),
-        ("", correct_id, correct_id, "amd64", "has no digest"),
-        ("", "", "sha256:" + "0" * 64, "amd64", "is damaged"),
-        ("", "", correct_id, "arm64", "built for arm64"),
-    ):
-        out = io.BytesIO()
-        with archive_files(write_docker_save_archive(tmp_path / "image.tar", diff_id, architecture)) as files:
-            if message:
-                with pytest.raises(Refused, match=message):
-                    extract(layers_of(files, tag, digest, "amd64"), PATH, out.write)
-            else:
-                extract(layers_of(files, tag, digest, "amd64"), PATH, out.write)
-                assert out.getvalue() == b"old"
+@pytest.mark.parametrize("tag", ["", "v1"])
+def test_a_docker_save_archive_is_read(tmp_path: pathlib.Path, tag: str) -> None:
+    assert extract_from_archive(docker_save_archive(tmp_path / "image.tar"), tag) == b"old"
+
+
+@pytest.mark.parametrize(
+    ("image", "choice", "message"),
+    [
+        ({}, {"tag": "v2"}, "0 of its 1 images match. It contains: example.com/db:v1"),
+        ({}, {"digest": DIFF_ID}, "has no digest"),
+        ({"diff_id": "sha256:" + "0" * 64}, {}, "is damaged"),
+        ({"architecture": "arm64"}, {}, "built for arm64"),
+    ],
+)
+def test_a_docker_save_archive_is_verified(tmp_path: pathlib.Path, image: dict[str, str], choice: dict[str, str], message: str) -> None:
+    with pytest.raises(Refused, match=message):
+        extract_from_archive(docker_save_archive(tmp_path / "image.tar", **image), **choice)
 
 
 def test_an_archive_without_an_image_is_refused(tmp_path: pathlib.Path) -> None:
-    with tarfile.open(tmp_path / "x.tar", "w"):
-        pass
-    with pytest.raises(Refused, match="it isn't an image"), archive_files(tmp_path / "x.tar") as files:
-        layers_of(files, "", "", "amd64")
+    (tmp_path / "empty.tar").write_bytes(layer(compress=False))
+    with pytest.raises(Refused, match="it isn't an image"):
+        extract_from_archive(tmp_path / "empty.tar")

@@ -10,9 +10,9 @@ import pathlib
 import shutil
 import stat
 import subprocess
-import threading
 import time
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
@@ -22,7 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controll
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_program import ImageProgram
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import image_reference
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry, Skopeo, host_of, meaning
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry, Skopeo, explain
 
 from tests.support.oci import Layout, layer, member
 
@@ -118,12 +118,8 @@ def test_with_a_digest_a_second_run_does_not_contact_the_registry(client: FakeSk
 
 
 def test_concurrent_hosts_share_one_pull(client: FakeSkopeo, cache: pathlib.Path) -> None:
-    contents: list[bytes] = []
-    threads = [threading.Thread(target=lambda: contents.append(image(client, cache).local().read_bytes())) for _ in range(5)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join(20)
+    with ThreadPoolExecutor(5) as pool:
+        contents = list(pool.map(lambda _host: image(client, cache).local().read_bytes(), range(5), timeout=20))
     assert contents == [CONTENT] * 5 and client.subcommands() == ["inspect", "copy"]
 
 
@@ -136,7 +132,7 @@ def test_a_checksum_is_returned_without_a_pull_and_verified_on_pull(client: Fake
 
 
 def test_a_corrupt_or_deleted_cache_file_is_pulled_again(client: FakeSkopeo, cache: pathlib.Path) -> None:
-    image(client, cache).local().write_bytes(b"spoilt")
+    image(client, cache).local().write_bytes(b"corrupt")
     assert image(client, cache).local().read_bytes() == CONTENT
     image(client, cache).local().unlink()
     assert image(client, cache).local().read_bytes() == CONTENT
@@ -144,8 +140,8 @@ def test_a_corrupt_or_deleted_cache_file_is_pulled_again(client: FakeSkopeo, cac
 
 
 def test_a_partial_pull_of_a_killed_run_is_cleaned_up(client: FakeSkopeo, cache: pathlib.Path) -> None:
-    note = image(client, cache)._note()
-    (note.with_suffix(".part") / "blobs").mkdir(parents=True)
+    digest_file = image(client, cache)._digest_file()
+    (digest_file.with_suffix(".part") / "blobs").mkdir(parents=True)
     assert image(client, cache).local().read_bytes() == CONTENT
     assert not list(cache.rglob("*.part*"))
 
@@ -191,14 +187,7 @@ def test_skopeo_gets_the_platform_and_tls_options(client: FakeSkopeo, cache: pat
     image(client, cache, registry=Registry(tls_verify=False)).local()
     inspect_call, copy_call = client.calls
     assert inspect_call == ["--override-os=linux", "--override-arch=amd64", "inspect", "--raw", "--tls-verify=false", TAGGED_IMAGE]
-    assert copy_call[:6] == [
-        "--override-os=linux",
-        "--override-arch=amd64",
-        "copy",
-        "--quiet",
-        "--dest-oci-accept-uncompressed-layers",
-        "--src-tls-verify=false",
-    ]
+    assert copy_call[:6] == [*inspect_call[:2], "copy", "--quiet", "--dest-oci-accept-uncompressed-layers", "--src-tls-verify=false"]
     client.calls.clear()
     image(client, cache, TAGGED_IMAGE + "2").local()
     assert "--tls-verify=true" in client.calls[0] and client.authfiles == []
@@ -231,21 +220,7 @@ def test_a_registry_timeout_is_reported(cache: pathlib.Path) -> None:
     ],
 )
 def test_skopeo_errors_are_explained(error_output: str, words: str) -> None:
-    assert words in meaning(error_output)
-
-
-@pytest.mark.parametrize(
-    ("text", "host"),
-    [
-        ("docker://apache/horaedb-server:v2", "docker.io"),
-        ("docker://localhost/a:v", "localhost"),
-        ("docker://registry:5000/a:v", "registry:5000"),
-        ("docker://db:v", "docker.io"),
-    ],
-)
-def test_the_registry_host_is_derived_from_the_image_name(text: str, host: str) -> None:
-    reference = image_reference(text)
-    assert reference and host_of(reference) == host
+    assert words in explain(error_output)
 
 
 def program_source(src: Any, **more: Any) -> Any:
@@ -282,5 +257,5 @@ def test_a_changed_archive_is_read_again(layout: Layout, tmp_path: pathlib.Path,
 def test_fetch_switches_accept_boolean_strings_and_refuse_other_values() -> None:
     with pytest.raises(Refused, match="horaedb_cluster_registry_tls_verify is neither true nor false"):
         download_settings_of({**DOWNLOAD_VARIABLES, "horaedb_cluster_registry_tls_verify": "perhaps"})
-    fetching = download_settings_of({**DOWNLOAD_VARIABLES, "horaedb_cluster_registry_tls_verify": "no", "horaedb_cluster_unchecked_downloads": "true"})
-    assert (fetching.registry, fetching.unchecked) == (Registry(tls_verify=False), True)
+    settings = download_settings_of({**DOWNLOAD_VARIABLES, "horaedb_cluster_registry_tls_verify": "no", "horaedb_cluster_unchecked_downloads": "true"})
+    assert (settings.registry, settings.unchecked) == (Registry(tls_verify=False), True)

@@ -10,32 +10,24 @@ DIGEST = "sha256:" + "0a" * 32
 
 
 @pytest.mark.parametrize(
-    ("text", "parts", "exact"),
+    ("text", "parts"),
     [
-        (
-            "docker://apache/horaedb-server:v2.1.0",
-            ("docker", "apache/horaedb-server", "v2.1.0", ""),
-            "docker://apache/horaedb-server:v2.1.0",
-        ),
-        ("docker://localhost:5000/a/b@" + DIGEST, ("docker", "localhost:5000/a/b", "", DIGEST), "docker://localhost:5000/a/b@" + DIGEST),
-        (
-            "docker://r.example.com:5000/a:t@" + DIGEST,
-            ("docker", "r.example.com:5000/a", "t", DIGEST),
-            "docker://r.example.com:5000/a@" + DIGEST,
-        ),
-        ("docker://[2001:db8::1]:5000/a:t", ("docker", "[2001:db8::1]:5000/a", "t", ""), "docker://[2001:db8::1]:5000/a:t"),
-        ("docker://registry:5000/a:t", ("docker", "registry:5000/a", "t", ""), "docker://registry:5000/a:t"),
-        ("oci-archive:/x/db.tar", ("oci-archive", "/x/db.tar", "", ""), "oci-archive:/x/db.tar"),
-        ("oci-archive:x/db.tar:v1@" + DIGEST, ("oci-archive", "x/db.tar", "v1", DIGEST), "oci-archive:x/db.tar@" + DIGEST),
-        ("oci-archive:/me@home/db.tar@" + DIGEST, ("oci-archive", "/me@home/db.tar", "", DIGEST), "oci-archive:/me@home/db.tar@" + DIGEST),
-        ("docker-archive:db.tar", ("docker-archive", "db.tar", "", ""), "docker-archive:db.tar"),
+        ("docker://apache/horaedb-server:v2.1.0", ("docker", "apache/horaedb-server", "v2.1.0", "")),
+        ("docker://localhost:5000/a/b@" + DIGEST, ("docker", "localhost:5000/a/b", "", DIGEST)),
+        ("docker://r.example.com:5000/a:t@" + DIGEST, ("docker", "r.example.com:5000/a", "t", DIGEST)),
+        ("docker://[2001:db8::1]:5000/a:t", ("docker", "[2001:db8::1]:5000/a", "t", "")),
+        ("docker://registry:5000/a:t", ("docker", "registry:5000/a", "t", "")),
+        ("oci-archive:/x/db.tar", ("oci-archive", "/x/db.tar", "", "")),
+        ("oci-archive:x/db.tar:t@" + DIGEST, ("oci-archive", "x/db.tar", "t", DIGEST)),
+        ("oci-archive:/me@home/db.tar@" + DIGEST, ("oci-archive", "/me@home/db.tar", "", DIGEST)),
+        ("docker-archive:db.tar", ("docker-archive", "db.tar", "", "")),
     ],
 )
-def test_a_reference_is_split_into_transport_name_tag_and_digest(text: str, parts: tuple[str, ...], exact: str) -> None:
+def test_a_reference_is_split_into_transport_name_tag_and_digest(text: str, parts: tuple[str, ...]) -> None:
     """A registry's port must not be mistaken for a tag, and a client must never get both a tag and a digest."""
     reference = image_reference(text)
     assert reference == ImageReference(*parts)
-    assert (str(reference), reference.exact(), reference.archive) == (text, exact, not text.startswith("docker://"))
+    assert (str(reference), reference.exact(), reference.archive) == (text, text.replace(":t@", "@"), not text.startswith("docker://"))
 
 
 @pytest.mark.parametrize("text", ["artifacts/horaedb-server", "/opt/x", "https://example.com/docker://x", "dockerfile", ""])

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import gzip
-import io
 import os
 import pathlib
+import struct
 import sys
-import tarfile
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.program import (
@@ -18,14 +17,10 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.program 
     other_daemon,
 )
 
+from tests.support.oci import layer, member
+
+TAR_ARCHIVE = layer(member("horaedb-server"), compress=False)
 META, DB = ELF + b"..DEFAULT_CLUSTER_NODE_COUNT..", ELF + b"..HORAEDB_SERVER_ADDR.."
-
-
-def tar_archive() -> bytes:
-    buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w") as archive:
-        archive.addfile(tarfile.TarInfo("horaedb-server"))
-    return buffer.getvalue()
 
 
 def elf_header(architecture: int) -> bytes:
@@ -42,8 +37,8 @@ def write_program(folder: pathlib.Path, content: bytes) -> pathlib.Path:
     ("content", "description"),
     [
         (b"", "an empty file"),
-        (gzip.compress(tar_archive(), mtime=0), "a gzip archive"),
-        (tar_archive(), "a tar archive"),
+        (gzip.compress(TAR_ARCHIVE, mtime=0), "a gzip archive"),
+        (TAR_ARCHIVE, "a tar archive"),
         (b"PK\x03\x04...", "a zip archive"),
         (b"\n<!DOCTYPE html>\n<html><body>Sign in</body></html>", "an HTML page"),
         (b"<HTML>", "an HTML page"),
@@ -106,11 +101,8 @@ def test_a_local_program_matches_the_local_architecture() -> None:
 def elf_requiring(*versions: str) -> bytes:
     """Build an ELF program with two sections: the version names, and the table of required versions."""
     names = b"\0".join([b"libc.so.6", *(version.encode() for version in versions), b""])
-    head = ELF + b"\x02\x01" + bytes(34) + (64).to_bytes(8, "little") + bytes(10) + (64).to_bytes(2, "little") + (2).to_bytes(2, "little") + bytes(2)
-    sections = b"".join(
-        bytes(4) + kind.to_bytes(4, "little") + bytes(16) + offset.to_bytes(8, "little") + size.to_bytes(8, "little") + bytes(24)
-        for kind, offset, size in ((3, 192, len(names)), (0x6FFFFFFE, 0, 0))
-    )
+    head = ELF + b"\x02\x01" + struct.pack("<34xQ10xHH2x", 64, 64, 2)
+    sections = b"".join(struct.pack("<4xI16xQQ24x", kind, offset, size) for kind, offset, size in ((3, 192, len(names)), (0x6FFFFFFE, 0, 0)))
     return head + sections + names
 
 
