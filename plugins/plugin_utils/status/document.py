@@ -39,8 +39,8 @@ REMEDIES = {
     checks.FORGOTTEN: "Run horaedb.cluster.repair.",
 }
 # Preflight refuses these playbooks during a planned downtime.
-REFUSED = ("cluster.plan", "cluster.remove_member", "cluster.repair", "cluster.replace_member", "cluster.site")
-END = "horaedb.cluster.downtime -e horaedb_downtime=end --limit %s"
+REFUSED_IN_DOWNTIME = ("cluster.plan", "cluster.remove_member", "cluster.repair", "cluster.replace_member", "cluster.site")
+END_DOWNTIME = "horaedb.cluster.downtime -e horaedb_downtime=end --limit %s"
 # Minimum free part of a disk.
 LITTLE_SPACE = 0.1
 # HoraeDB exits a few times at its start if HoraeMeta has no leader yet.
@@ -50,6 +50,9 @@ RECOVERED_SECONDS = 3600
 OLD_SNAPSHOT_DAYS = 7
 # A snapshot's file name has the time at which saving began, and its record the time at which it ended.
 SNAPSHOT_DURATION = timedelta(minutes=5)
+
+# Inventory host -> its state, None if it is unreachable.
+HostStates = Mapping[str, Optional[HostStatus]]
 
 
 @dataclass(frozen=True)
@@ -66,27 +69,27 @@ class StatusFinding:
 def document(
     topology: Topology,
     info: Mapping[str, Any],
-    host_states: Mapping[str, Optional[HostStatus]],
+    host_states: HostStates,
     now: datetime,
     drift: Optional[Sequence[SiteChange]] = None,
     open_ports: Sequence[StatusFinding] = (),
 ) -> dict[str, Any]:
-    """Return the document in JSON types. info: the result of cluster_info. host_states: by inventory host, None if unreachable.
+    """Return the document in JSON types. info: the result of cluster_info.
 
     drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory. open_ports: see open_ports.py.
     """
     observation = Observation.from_dict(info["observation"])
     overview = summary(topology, observation)
     schedule = info.get("schedule") or {}
-    downtimes = _away(topology, observation)
+    downtimes = _downtimes(topology, observation)
     entry = observation.cluster.entry if observation.cluster else None
     # An interrupted repair must be completed first, even before a downtime ends.
     is_repair_interrupted = topology.static and entry is not None and entry.topology_type != "static"
     findings = [
         *_problems(topology, observation, downtimes, host_states),
         *_downtime_findings(downtimes, is_repair_interrupted),
-        *_moves(topology, observation, bool(schedule.get("frozen"))),
-        *_hosts(host_states),
+        *_move_findings(topology, observation, bool(schedule.get("frozen"))),
+        *_host_findings(host_states),
         *_drift_findings(drift or ()),
         *open_ports,
         *_snapshot_findings(info.get("snapshot"), observation.leader is not None, host_states, now),
@@ -108,28 +111,24 @@ def document(
     }
 
 
-def _member(
-    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostStatus]], host: str, overview: Mapping[str, Any]
-) -> dict[str, Any]:
+def _member(topology: Topology, observation: Observation, host_states: HostStates, host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
     state, leader = observation.member(host), observation.member(observation.leader or "")
     applied = state.applied if state else None
-    is_lag_known = applied is not None and leader is not None and leader.applied is not None
+    leader_applied = leader.applied if leader else None
     member = topology.member(host)
     return {
         "host": host,
         **overview,
         "learner": state.learner if state else None,
         "database_bytes": state.database_bytes if state else None,
-        "entries_behind": max(0, leader.applied - applied) if is_lag_known else None,  # type: ignore[union-attr, operator]
+        "entries_behind": None if applied is None or leader_applied is None else max(0, leader_applied - applied),
         "service": _service(host_states, host, "horaemeta"),
         "keeper": _service(host_states, host, "horaedb-shard-keeper"),
         "disk": _disk(host_states, host, member.data_dir if member else ""),
     }
 
 
-def _node(
-    topology: Topology, observation: Observation, host_states: Mapping[str, Optional[HostStatus]], host: str, overview: Mapping[str, Any]
-) -> dict[str, Any]:
+def _node(topology: Topology, observation: Observation, host_states: HostStates, host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
     record = observation.cluster.record if observation.cluster else None
     node = topology.node(host)
     return {
@@ -142,25 +141,25 @@ def _node(
     }
 
 
-def _service(host_states: Mapping[str, Optional[HostStatus]], host: str, unit: str) -> Optional[dict[str, Any]]:
+def _service(host_states: HostStates, host: str, unit: str) -> Optional[dict[str, Any]]:
     host_state = host_states.get(host)
     service = host_state.services.get(unit) if host_state else None
     return asdict(service) if service else None
 
 
-def _disk(host_states: Mapping[str, Optional[HostStatus]], host: str, path: str) -> Optional[dict[str, Any]]:
+def _disk(host_states: HostStates, host: str, path: str) -> Optional[dict[str, Any]]:
     host_state = host_states.get(host)
     disk = host_state.disks.get(os.path.normpath(path)) if host_state else None
     return asdict(disk) if disk else None
 
 
-def _away(topology: Topology, observation: Observation) -> Downtimes:
+def _downtimes(topology: Topology, observation: Observation) -> Downtimes:
     """Return the planned downtimes. In dynamic topology, skip data nodes that were removed, because their downtime can't be ended."""
     recorded = observation.cluster.downtimes if observation.cluster else {}
     return {host: downtime for host, downtime in sorted(recorded.items()) if topology.static or topology.node(host)}
 
 
-def _problems(topology: Topology, observation: Observation, downtimes: Downtimes, host_states: Mapping[str, Optional[HostStatus]]) -> Iterator[StatusFinding]:
+def _problems(topology: Topology, observation: Observation, downtimes: Downtimes, host_states: HostStates) -> Iterator[StatusFinding]:
     # A node in a planned downtime isn't a problem. Shards that no node serves are reported separately.
     expected = [checks.node_problem(topology, observation, host) for host in downtimes]
     for problem in checks.problems(topology, observation):
@@ -168,7 +167,7 @@ def _problems(topology: Topology, observation: Observation, downtimes: Downtimes
             yield StatusFinding(ERROR, problem.host, problem.text, _remedy(topology, observation, problem, host_states), problem.kind)
 
 
-def _remedy(topology: Topology, observation: Observation, problem: checks.Problem, host_states: Mapping[str, Optional[HostStatus]]) -> str:
+def _remedy(topology: Topology, observation: Observation, problem: checks.Problem, host_states: HostStates) -> str:
     if problem.kind == checks.SHARD and observation.silent_nodes:
         return "This is normal for a few seconds after an election. Start the data nodes that don't answer, and check again."
     if problem.kind == checks.SILENT and problem.host is None:
@@ -192,23 +191,18 @@ def _remedy(topology: Topology, observation: Observation, problem: checks.Proble
 
 def _downtime_findings(downtimes: Downtimes, is_repair_interrupted: bool) -> Iterator[StatusFinding]:
     for host, downtime in downtimes.items():
-        yield StatusFinding(
-            WARNING,
-            host,
-            "it is %s" % downtime,
-            "Run horaedb.cluster.repair first." if is_repair_interrupted else "To end the downtime, run %s." % (END % host),
-            "downtime",
-        )
+        remedy = "Run horaedb.cluster.repair first." if is_repair_interrupted else "To end the downtime, run %s." % (END_DOWNTIME % host)
+        yield StatusFinding(WARNING, host, "it is %s" % downtime, remedy, "downtime")
 
 
 def _with_downtime_end(finding: StatusFinding, downtimes: Downtimes) -> StatusFinding:
     """Add the end of the downtime to remedies that are refused during a downtime."""
-    if not downtimes or not any(name in finding.remedy for name in REFUSED):
+    if not downtimes or not any(name in finding.remedy for name in REFUSED_IN_DOWNTIME):
         return finding
-    return replace(finding, remedy="%s Before that, run %s." % (finding.remedy, END % next(iter(downtimes))))
+    return replace(finding, remedy="%s Before that, run %s." % (finding.remedy, END_DOWNTIME % next(iter(downtimes))))
 
 
-def _moves(topology: Topology, observation: Observation, frozen: bool) -> Iterator[StatusFinding]:
+def _move_findings(topology: Topology, observation: Observation, frozen: bool) -> Iterator[StatusFinding]:
     """Yield the findings about moved shards in dynamic topology."""
     if frozen:
         message = "HoraeMeta's scheduler is frozen, so the shards of a failed data node stay unavailable"
@@ -221,7 +215,7 @@ def _moves(topology: Topology, observation: Observation, frozen: bool) -> Iterat
         yield StatusFinding(WARNING, host, message, "Run horaedb.cluster.site, which restarts it.", "gave-shards")
 
 
-def _hosts(host_states: Mapping[str, Optional[HostStatus]]) -> Iterator[StatusFinding]:
+def _host_findings(host_states: HostStates) -> Iterator[StatusFinding]:
     for host, host_state in host_states.items():
         if host_state is None:
             message = "the command that reads its services and disks didn't run"
@@ -232,9 +226,8 @@ def _hosts(host_states: Mapping[str, Optional[HostStatus]]) -> Iterator[StatusFi
                 message = "systemd has restarted %s %d times, most recently within the last hour" % (unit, service.restarts)
                 yield StatusFinding(WARNING, host, message, "Check its log on that host.", "restarts")
             if not service.active and unit in ("horaedb-meta-proxy", "horaedb-shard-keeper", "horaedb-https"):
-                yield StatusFinding(
-                    WARNING, host, "%s isn't running" % unit, "Run horaedb.cluster.site, which starts it unless the inventory disables it.", "stopped"
-                )
+                remedy = "Run horaedb.cluster.site, which starts it unless the inventory disables it."
+                yield StatusFinding(WARNING, host, "%s isn't running" % unit, remedy, "stopped")
         for path, disk in host_state.disks.items():
             # Skip a directory inside another one on the same disk.
             if any(path.startswith(other + "/") and disk.total_bytes == outer.total_bytes for other, outer in host_state.disks.items()):
@@ -254,9 +247,7 @@ def _drift_findings(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
             yield StatusFinding(WARNING, change.host, message, "horaedb.cluster.site would fail in the same way.", "drift")
 
 
-def _snapshot_findings(
-    snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: Mapping[str, Optional[HostStatus]], now: datetime
-) -> Iterator[StatusFinding]:
+def _snapshot_findings(snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: HostStates, now: datetime) -> Iterator[StatusFinding]:
     remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups. The rows need horaedb.cluster.backup_data."
     if snapshot is None and not has_leader:
         message = "without a leader, the time of the last metadata backup can't be read"
@@ -269,7 +260,7 @@ def _snapshot_findings(
         yield StatusFinding(WARNING, None, "no member has the last snapshot of the metadata in %s" % folder, remedy, "snapshot")
 
 
-def _snapshot_places(host_states: Mapping[str, Optional[HostStatus]]) -> str:
+def _snapshot_places(host_states: HostStates) -> str:
     newest = [(max(state.snapshots), host, state.snapshot_dir) for host, state in host_states.items() if state and state.snapshots]
     if not newest:
         return "No snapshot was found on the members that could be checked. Look for a copy on the controller."
@@ -277,7 +268,7 @@ def _snapshot_places(host_states: Mapping[str, Optional[HostStatus]]) -> str:
     return "The last snapshot file is %s:%s. horaedb.cluster.restore lists the members' sources, the best one first." % (host, os.path.join(folder, name))
 
 
-def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: Mapping[str, Optional[HostStatus]]) -> str:
+def _dir_of_missing_snapshot(snapshot: Mapping[str, Any], host_states: HostStates) -> str:
     """Return the snapshot directory of the recorded member, if no member has a snapshot from that time. Empty otherwise."""
     earliest = (journal.time_of(snapshot["at"]) - SNAPSHOT_DURATION).strftime("%Y%m%dT%H%M%SZ")
     recorded = host_states.get(snapshot["host"])

@@ -7,13 +7,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from math import ceil
 from typing import Any
 from xml.etree.ElementTree import Element, SubElement
 
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import table
+
 WIDTH, GAP, HEAD, WIRES, STORAGE = 176, 16, 62, 36, 30
-A_ROW = 6
+BOXES_PER_ROW = 6
 CELL = 20
-CELLS = (WIDTH - 2 * 8) // CELL
+CELLS_PER_ROW = (WIDTH - 2 * 8) // CELL
 
 
 def drawing(document: Mapping[str, Any]) -> Element:
@@ -21,24 +24,23 @@ def drawing(document: Mapping[str, Any]) -> Element:
     mapped = {shard for node in nodes for shard in node["shards"]}
     # Without the shard map, the forgotten shards are unknown.
     cells = [list(_cells(node, mapped)) if document["view_known"] else [] for node in nodes]
-    node_height = HEAD + 8 + CELL * max((-(-len(node_cells) // CELLS) for node_cells in cells), default=0)
-    columns = min(A_ROW, max(len(members), len(nodes), 1))
+    node_height = HEAD + 8 + CELL * max((ceil(len(node_cells) / CELLS_PER_ROW) for node_cells in cells), default=0)
+    columns = min(BOXES_PER_ROW, max(len(members), len(nodes), 1))
     width = columns * (WIDTH + GAP) - GAP + 4
-    members_height = -(-len(members) // A_ROW) * (HEAD + GAP) - GAP
-    storage_top = members_height + WIRES + -(-len(nodes) // A_ROW) * (node_height + GAP)
+    members_height = ceil(len(members) / BOXES_PER_ROW) * (HEAD + GAP) - GAP
+    storage_top = members_height + WIRES + ceil(len(nodes) / BOXES_PER_ROW) * (node_height + GAP)
     height = storage_top + STORAGE if document["topology_type"] == "dynamic" else storage_top - GAP
     label = "%d members and %d data nodes with %s shards" % (len(members), len(nodes), len(mapped) if document["view_known"] else "unknown")
     svg = Element("svg", {"width": str(width), "height": str(height + 4), "viewBox": "-2 -2 %d %d" % (width, height + 4), "role": "img", "aria-label": label})
     _wires(svg, members_height, members, nodes)
     for index, member in enumerate(members):
-        role = "leader" if member["leads"] else "learner" if member["learner"] else "member"
-        _box(svg, _place(index, HEAD, 0), HEAD, member, "%s, %s" % (role, member["state"]), member["leads"])
+        _box(svg, _place(index, HEAD, 0), HEAD, member, "%s, %s" % (table.role(member), member["state"]), member["leads"])
     for index, (node, shards) in enumerate(zip(nodes, cells)):
         left, top = _place(index, node_height, members_height + WIRES)
         state = "away on purpose" if node["downtime"] else "healthy" if node["healthy"] else "not healthy"
         _box(svg, (left, top), node_height, node, "data node, %s" % state, False)
         for number, (shard, kind) in enumerate(shards):
-            _shard(svg, left + 8 + number % CELLS * CELL, top + HEAD + number // CELLS * CELL, shard, kind)
+            _shard(svg, left + 8 + number % CELLS_PER_ROW * CELL, top + HEAD + number // CELLS_PER_ROW * CELL, shard, kind)
     if document["topology_type"] == "dynamic":
         _storage(svg, storage_top, width - 4)
     return svg
@@ -63,15 +65,15 @@ def _cells(node: Mapping[str, Any], mapped: set[int]) -> Iterator[tuple[int, str
 
 
 def _place(index: int, height: int, top: int) -> tuple[int, int]:
-    row, column = divmod(index, A_ROW)
+    row, column = divmod(index, BOXES_PER_ROW)
     return column * (WIDTH + GAP), top + row * (height + GAP)
 
 
 def _wires(svg: Element, members_height: int, members: Sequence[Any], nodes: Sequence[Any]) -> None:
     """Draw one line between the rows, with a branch to every adjacent box."""
     middle = members_height + WIRES // 2
-    last = (len(members) - 1) % A_ROW + 1 if members else 0
-    above, beneath = [_middle(column) for column in range(last)], [_middle(column) for column in range(min(A_ROW, len(nodes)))]
+    last = (len(members) - 1) % BOXES_PER_ROW + 1 if members else 0
+    above, beneath = [_middle(column) for column in range(last)], [_middle(column) for column in range(min(BOXES_PER_ROW, len(nodes)))]
     lines = ["M%d %dV%d" % (x, members_height, middle) for x in above] + ["M%d %dV%d" % (x, middle, members_height + WIRES) for x in beneath]
     if ends := above + beneath:
         lines.append("M%d %dH%d" % (min(ends), middle, max(ends)))
@@ -86,7 +88,7 @@ def _box(svg: Element, position: tuple[int, int], height: int, entry: Mapping[st
     left, top = position
     kind = "box" + (" sick" if not entry["healthy"] else " leads" if leads else "")
     SubElement(svg, "rect", {"class": kind, "x": str(left), "y": str(top), "width": str(WIDTH), "height": str(height), "rx": "6"})
-    lines = (("host", entry["host"]), ("quiet", str(entry["address"]).removeprefix("http://")), ("", state))
+    lines = (("host", entry["host"]), ("quiet", table.address(entry)), ("", state))
     for number, (style, text) in enumerate(lines):
         line = SubElement(svg, "text", {"class": style, "x": str(left + 8), "y": str(top + 18 + 17 * number)})
         line.text = text if len(text) <= 26 else text[:25] + "…"

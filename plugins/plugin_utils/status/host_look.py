@@ -106,8 +106,7 @@ def outermost(paths: Sequence[str]) -> list[str]:
 
 
 def command(topology: Topology, host: str, snapshot_dir: str = "") -> str:
-    paths = " ".join(shlex.quote(path) for path in directories(topology, host))
-    script = _SCRIPT % {"units": " ".join(units(topology, host)), "manifest": MANIFEST, "paths": paths}
+    script = _SCRIPT % {"units": " ".join(units(topology, host)), "manifest": MANIFEST, "paths": shlex.join(directories(topology, host))}
     return script + _SNAPSHOTS % {"folder": shlex.quote(snapshot_dir)} if snapshot_dir and topology.member(host) else script
 
 
@@ -136,22 +135,23 @@ def parse(stdout: str) -> HostStatus:
         else:
             blocks.append({})
     services = {
-        unit: _service(block, uptime, versions.get(block.get("EnvironmentFiles", "").rpartition("/environment ")[0]))
+        unit: _service(block, uptime, versions)
         for block in blocks
         if (unit := block.get("Id", "").removesuffix(".service")) and block.get("LoadState") != "not-found"
     }
     return HostStatus(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)))
 
 
-def _service(block: Mapping[str, str], uptime: Optional[int], version: Optional[str]) -> ServiceState:
+def _service(block: Mapping[str, str], uptime: Optional[int], versions: Mapping[str, str]) -> ServiceState:
+    folder = block.get("EnvironmentFiles", "").rpartition("/environment ")[0]
     active, since = block.get("ActiveState") == "active", _number(block.get("ActiveEnterTimestampMonotonic", ""))
     return ServiceState(
         active=active,
-        version=version or None,
+        version=versions.get(folder) or None,
         uptime_seconds=max(0, uptime - since // 1_000_000) if active and uptime is not None and since else None,
         restarts=_number(block.get("NRestarts", "")) or 0,
         memory_bytes=_number(block.get("MemoryCurrent", "")) if active else None,
-        generation=block.get("EnvironmentFiles", "").rpartition("/environment ")[0].rpartition("/generations/")[2] or None,
+        generation=folder.rpartition("/generations/")[2] or None,
     )
 
 

@@ -29,5 +29,5 @@ def command(folders: Iterable[str], since: str) -> str:
         "of_units": " ".join("--unit=%s" % unit for unit in UNITS),
         "since": shlex.quote(since or "2 hours ago"),
         "lines": LINES,
-        "folders": " ".join(shlex.quote(folder) for folder in folders),
+        "folders": shlex.join(folders),
     }

@@ -86,7 +86,7 @@ class HostSurvey:
 
 def command(paths: Iterable[str], now: float) -> str:
     """Return the script. now: the controller's time in seconds, which the script prints for comparison."""
-    return _SCRIPT % {"sent": now, "paths": " ".join(shlex.quote(path) for path in paths), "bytes": BYTES, "writes": WRITES}
+    return _SCRIPT % {"sent": now, "paths": shlex.join(paths), "bytes": BYTES, "writes": WRITES}
 
 
 def parse(stdout: str) -> HostSurvey:
@@ -134,13 +134,11 @@ def findings(surveys: Mapping[str, HostSurvey]) -> Iterator[StatusFinding]:
         elif survey.synchronized is False:
             yield StatusFinding(WARNING, host, "the clock isn't synchronized", "timedatectl set-ntp true")
         if survey.available_bytes < LITTLE_MEMORY:
-            yield StatusFinding(
-                WARNING, host, "only %d MiB of memory are available" % (survey.available_bytes // 2**20), "HoraeDB needs more for its first tables."
-            )
+            message = "only %d MiB of memory are available" % (survey.available_bytes // 2**20)
+            yield StatusFinding(WARNING, host, message, "HoraeDB needs more for its first tables.")
         if survey.swap_bytes:
-            yield StatusFinding(
-                WARNING, host, "swap space is enabled, and a leader that waits for it loses its leadership", "Run swapoff --all, and remove it from /etc/fstab."
-            )
+            message = "swap space is enabled, and a leader that waits for it loses its leadership"
+            yield StatusFinding(WARNING, host, message, "Run swapoff --all, and remove it from /etc/fstab.")
         if survey.huge_pages == "always":
             remedy = "echo madvise >/sys/kernel/mm/transparent_hugepage/enabled"
             yield StatusFinding(WARNING, host, "transparent huge pages are always enabled, which increases the memory use of databases", remedy)

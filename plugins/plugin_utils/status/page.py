@@ -54,7 +54,7 @@ _LEGEND = (
 
 
 def page(document: Mapping[str, Any]) -> str:
-    state = "healthy" if document["healthy"] else "NOT HEALTHY"
+    state = table.health(document)
     html = Element("html", lang="en")
     head = _add(html, "head")
     _add(head, "meta", charset="utf-8")
@@ -64,11 +64,11 @@ def page(document: Mapping[str, Any]) -> str:
     body = _add(html, "body")
     header = _add(body, "header")
     _add(header, "h1", document["cluster"])
-    _add(header, "p", state, **{"class": "good" if document["healthy"] else "bad"})
+    _add(header, "p", state, css_class="good" if document["healthy"] else "bad")
     _add(header, "p", table.about(document))
-    _add(header, "p", "State at %s" % document["at"], **{"class": "quiet"})
+    _add(header, "p", "State at %s" % document["at"], css_class="quiet")
     if document["simulator"]:
-        _add(header, "p", "These are simulators, not HoraeDB.", **{"class": "warn"})
+        _add(header, "p", "These are simulators, not HoraeDB.", css_class="warn")
     nav, main = _add(body, "nav"), _add(body, "main")
     nav.set("aria-label", "Parts of this page")
     for name, content in _sections(document).items():
@@ -96,11 +96,10 @@ def _sections(document: Mapping[str, Any]) -> dict[str, list[Element]]:
 
 def _services(document: Mapping[str, Any]) -> Iterator[Sequence[str]]:
     """Yield the daemons and their helper services. Services with the same generation have the same program, configuration and unit."""
-    for daemons, fields in ((document["members"], ("service", "keeper")), (document["nodes"], ("service", "proxy"))):
-        for daemon in daemons:
-            for field in fields:
+    for group, names in (("members", {"service": "horaemeta", "keeper": "shard_keeper"}), ("nodes", {"service": "horaedb", "proxy": "meta_proxy"})):
+        for daemon in document[group]:
+            for field, name in names.items():
                 if service := daemon[field]:
-                    name = {"keeper": "shard_keeper", "proxy": "meta_proxy"}.get(field, "horaemeta" if "keeper" in daemon else "horaedb")
                     yield daemon["host"], name, "runs" if service["active"] else "stopped", table.version(service) or "-", service["generation"] or "-"
 
 
@@ -136,7 +135,7 @@ def _table(name: str, heads: Iterable[str], rows: Iterable[Sequence[str]], text:
     for row in rows:
         line = _add(body, "tr")
         for number, cell in enumerate(row, 1):
-            _add(line, "td", cell, **{"class": _TONES.get(cell) or ("text" if number >= text else "")})
+            _add(line, "td", cell, css_class=_TONES.get(cell) or ("text" if number >= text else ""))
     return _scrollable(name, element)
 
 
@@ -152,7 +151,7 @@ def _legend() -> Element:
     line.text = "Shards: "
     for kind, text in _LEGEND:
         mark = _add(line, "svg", width="14", height="14", style="display: inline; vertical-align: -2px")
-        _add(mark, "rect", x="1", y="1", width="12", height="12", rx="2", **{"class": kind})
+        _add(mark, "rect", x="1", y="1", width="12", height="12", rx="2", css_class=kind)
         mark.tail = " %s   " % text
     return line
 
@@ -163,7 +162,8 @@ def _paragraph(text: str) -> Element:
     return paragraph
 
 
-def _add(parent: Element, tag: str, text: str = "", **attributes: str) -> Element:
+def _add(parent: Element, tag: str, text: str = "", css_class: str = "", **attributes: str) -> Element:
+    attributes["class"] = css_class
     element = SubElement(parent, tag, {name: value for name, value in attributes.items() if value})
     element.text = text or None
     return element

@@ -21,7 +21,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.snapshots 
 # 100 columns, less Ansible's indentation.
 WIDTH = 92
 # Columns that are removed first if a table is too wide. Many restarts are also a finding.
-SPARE = ("restarts", "memory", "address", "database", "up")
+OPTIONAL_COLUMNS = ("restarts", "memory", "address", "database", "up")
 # Longer lists of shards are replaced by their number.
 LONGEST_LIST = 14
 # Matches the version in a program's output, or the start of its digest if the build has no version.
@@ -29,8 +29,7 @@ _VERSION = re.compile(r"\d+\.\d+\.\d+[\w.+-]*|(?<=sha256 )\w{7}")
 
 
 def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
-    state = "healthy" if document["healthy"] else "NOT HEALTHY"
-    text = ["cluster %s: %s, %s" % (document["cluster"], state, about(document))]
+    text = ["cluster %s: %s, %s" % (document["cluster"], health(document), about(document))]
     if not document["leader"]:
         text.append("No leader was found. Without one, the tables of all data nodes are unavailable.")
     if document["simulator"]:
@@ -64,12 +63,15 @@ MEMBERS = ("", "host", "address", "state", "version", "up", "restarts", "memory"
 NODES = ("", "host", "address", "state", "shards", "version", "up", "restarts", "memory", "disk free")
 
 
+def role(member: Mapping[str, Any]) -> str:
+    return "leader" if member["leads"] else "learner" if member["learner"] else "member"
+
+
 def member_row(member: Mapping[str, Any]) -> Sequence[str]:
-    role = "leader" if member["leads"] else "learner" if member["learner"] else "member"
-    state = "HANGS" if member["state"] == State.HUNG.value else _state(member)
+    state = "HANGS" if member["state"] == State.HUNG.value else health(member)
     behind = member["entries_behind"] or 0
     return (
-        *(role, member["host"], _address(member), "%s, %d behind" % (state, behind) if behind > 100 else state),
+        *(role(member), member["host"], address(member), "%s, %d behind" % (state, behind) if behind > 100 else state),
         *(_version(member), *_service(member["service"])),
         *(size(member["database_bytes"]), _free(member["disk"])),
     )
@@ -82,9 +84,9 @@ def node_rows(document: Mapping[str, Any]) -> list[Sequence[str]]:
 def _node_row(node: Mapping[str, Any], view_known: bool) -> Sequence[str]:
     shards = ", ".join(map(str, node["shards"])) or ("none" if view_known else "-")
     # Without HoraeMeta a data node still answers, but may have closed its shards.
-    state = "running" if node["healthy"] and not view_known else _state(node)
+    state = "running" if node["healthy"] and not view_known else health(node)
     return (
-        *("node", node["host"], _address(node), "away" if node["downtime"] else state),
+        *("node", node["host"], address(node), "away" if node["downtime"] else state),
         *(shards if len(shards) <= LONGEST_LIST else "%d shards" % len(node["shards"]), _version(node)),
         *(*_service(node["service"]), _free(node["disk"])),
     )
@@ -98,7 +100,7 @@ def columns(rows: Sequence[Sequence[str]]) -> list[str]:
 def fitting(rows: Sequence[Sequence[str]]) -> list[str]:
     """Return the table. While it is too wide, remove the least important column."""
     lines = columns(rows)
-    for title in SPARE:
+    for title in OPTIONAL_COLUMNS:
         if max(map(len, lines)) > WIDTH and title in rows[0]:
             index = rows[0].index(title)
             rows = [[*row[:index], *row[index + 1 :]] for row in rows]
@@ -112,11 +114,11 @@ def finding_line(finding: Mapping[str, Any]) -> str:
     return ("%s  %s%s. %s" % ("PROBLEM" if finding["severity"] == ERROR else "warning", prefix, finding["what"], finding["remedy"])).rstrip()
 
 
-def _address(entry: Mapping[str, Any]) -> str:
+def address(entry: Mapping[str, Any]) -> str:
     return str(entry["address"]).removeprefix("http://")
 
 
-def _state(entry: Mapping[str, Any]) -> str:
+def health(entry: Mapping[str, Any]) -> str:
     return "healthy" if entry["healthy"] else "NOT HEALTHY"
 
 

@@ -37,6 +37,7 @@ SCHEMA_1 = allow_unknown_fields(json.loads(pathlib.Path(__file__).with_name("sch
 NOW = datetime(2026, 12, 18, 12, 0, tzinfo=timezone.utc)
 ANN = Operation(id="0123456789ab", what="restart.yml", who="ann", controller="laptop", since="2026-12-18T11:59:00Z")
 SNAPSHOT = {"at": "2026-12-18T10:00:00Z", "host": "meta2", "size": 20512}
+PREDICTED_CHANGE = {"changed": True, "stale": False, "running": "g1", "before": {"version": "2.1.0"}}
 # Output from a host with systemd 252.
 HOST_OUTPUT = """8212.34 16300.01
 Id=horaemeta.service
@@ -121,16 +122,13 @@ def test_a_healthy_cluster_shows_its_shards_and_has_no_findings(world: World) ->
     assert lines[-1].startswith("query:  curl ")
 
 
-def test_no_query_is_offered_without_a_leader(world: World) -> None:
-    report = dict(status(world), leader=None)
-    assert report["endpoint"]
-    assert not [line for line in table.lines(report, NOW) if "curl" in line]
-
-
 @pytest.mark.parametrize("leader", ["meta1", None])
-def test_the_tables_are_reported_as_unavailable_without_a_leader(world: World, leader: str | None) -> None:
-    lines = table.lines(dict(status(world), leader=leader), NOW)
+def test_without_a_leader_the_tables_are_unavailable_and_no_query_is_offered(world: World, leader: str | None) -> None:
+    report = dict(status(world), leader=leader)
+    lines = table.lines(report, NOW)
+    assert report["endpoint"]
     assert ("unavailable" in lines[1]) is (leader is None)
+    assert any("curl" in line for line in lines) is (leader is not None)
 
 
 def test_the_status_works_when_every_host_is_unreachable(world: World) -> None:
@@ -375,34 +373,26 @@ def test_the_host_report_command_is_valid_shell_and_reads_the_logs() -> None:
     assert subprocess.run(["sh", "-n"], input=command, text=True, check=False).returncode == 0
 
 
-PREDICTED_CHANGE = {"changed": True, "stale": False, "running": "g1", "before": {"version": "2.1.0"}}
-
-
 @pytest.mark.parametrize(
-    ("results", "members", "nodes", "lost", "patterns"),
+    ("results", "nodes", "lost", "patterns"),
     [
-        ({"db1": {"horaedb": {**PREDICTED_CHANGE, "changed": False}}}, [], [], [], ["nothing"]),
-        (
-            {"meta1": {"horaemeta": {"changed": True, "before": {}}}, "meta2": {"horaemeta": {"changed": True, "before": {}}}},
-            *([], [], []),
-            ["site", "install .*horaemeta .*meta1, meta2"],
-        ),
-        ({"db1": {"horaedb": {**PREDICTED_CHANGE, "stale": True, "differs": ["program"]}}}, [], [], [], ["site", "the program of horaedb"]),
+        ({"db1": {"horaedb": {**PREDICTED_CHANGE, "changed": False}}}, [], [], ["nothing"]),
+        (dict.fromkeys(("meta1", "meta2"), {"horaemeta": {"changed": True, "before": {}}}), [], [], ["site", "install .*horaemeta .*meta1, meta2"]),
+        ({"db1": {"horaedb": {**PREDICTED_CHANGE, "stale": True, "differs": ["program"]}}}, [], [], ["site", "the program of horaedb"]),
         (
             {
                 "db1": {"horaedb": {**PREDICTED_CHANGE, "stale": True}},
                 "db2": {"horaedb": {**PREDICTED_CHANGE, "running": None}},
                 "db3": {"meta_proxy": PREDICTED_CHANGE},
             },
-            *([], ["db2", "db1"], [3, 4]),
+            ["db2", "db1"],
+            [3, 4],
             ["site", "configuration .*horaedb .*db1", "start horaedb .*db2", "files .*meta_proxy .*db3", "shards 3, 4", "restart .*db2, db1"],
         ),
     ],
 )
-def test_the_plan_lists_installations_changes_lost_shards_and_restarts(
-    results: Any, members: list[str], nodes: list[str], lost: list[int], patterns: list[str]
-) -> None:
-    assert all(re.search(pattern, line) for pattern, line in zip(patterns, site_plan.lines(results, members, nodes, lost, {}), strict=True))
+def test_the_plan_lists_installations_changes_lost_shards_and_restarts(results: Any, nodes: list[str], lost: list[int], patterns: list[str]) -> None:
+    assert all(re.search(pattern, line) for pattern, line in zip(patterns, site_plan.lines(results, [], nodes, lost, {}), strict=True))
 
 
 @pytest.mark.parametrize(("names", "expected"), [((), "No snapshot"), (("20261217T100000Z.snapshot", "20261218T100000Z.snapshot"), "meta2:/b/20261218T")])
