@@ -49,7 +49,7 @@ def adopted(daemon: str, installed: InstalledDaemon, version: str | None, defaul
         if name != MARK and (name in known_variables or name in installed.unit_variables or name.startswith(("HORAE", "CERESDB_")))
     }
     findings = config_file.findings(daemon, installed.text, version, environment)
-    converter = _Maker(schema, config_file.parsed(schema, installed.text), environment, show_secrets)
+    converter = _Converter(schema, config_file.parsed(schema, installed.text), environment, show_secrets)
     unknown_keys = [finding["path"] for finding in findings if finding["rule"] == settings_rules.RULES[check.UNKNOWN].id]
     variables = converter.horaemeta(installed) if daemon == "horaemeta" else converter.horaedb()
     if installed.user:
@@ -96,7 +96,7 @@ DEFAULT_DATA = "/tmp/horaedb"
 DEFAULT_TYPES = {"horaedb_object_store": "Local", "horaedb_wal": "RocksDB"}
 
 
-class _Maker:
+class _Converter:
     """Removes the keys that have variables from a copy of the tree. The remaining keys become settings."""
 
     def __init__(self, schema: Schema, tree: dict[str, Any], environment: Mapping[str, str], show_secrets: bool) -> None:
@@ -104,7 +104,7 @@ class _Maker:
         self._check = check.Check(schema, tree, None, environment)
         self._tree = tree
         self._rest = copy.deepcopy(tree)
-        self._show = show_secrets
+        self._show_secrets = show_secrets
         self.notes: list[str] = []
 
     def horaemeta(self, installed: InstalledDaemon) -> dict[str, Any]:
@@ -123,21 +123,16 @@ class _Maker:
     def horaedb(self) -> dict[str, Any]:
         variables = self._plain()
         storage_tables = {variable: self._take(path) or {"type": DEFAULT_TYPES[variable]} for variable, path in tables("horaedb").items()}
-        for table in storage_tables.values():
-            if isinstance(table, dict) and table.get("type") in ("Local", "RocksDB"):
+        valid_tables = [table for table in storage_tables.values() if isinstance(table, dict)]
+        for table in valid_tables:
+            if table.get("type") in ("Local", "RocksDB"):
                 table.setdefault("data_dir", DEFAULT_DATA)
-        data_dirs = {table["data_dir"] for table in storage_tables.values() if isinstance(table, dict) and isinstance(table.get("data_dir"), str)}
+        data_dirs = {table["data_dir"] for table in valid_tables if isinstance(table.get("data_dir"), str)}
         if len(data_dirs) == 1:
-            [variables["horaedb_data_dir"]] = data_dirs
-            for table in storage_tables.values():
-                if isinstance(table, dict):
-                    table.pop("data_dir", None)
-            self._drop_same(
-                {
-                    "tracing.dir": variables["horaedb_data_dir"] + "/tracing",
-                    "analytic.storage.disk_cache_dir": variables["horaedb_data_dir"] + "/cache",
-                }
-            )
+            data_dir = variables["horaedb_data_dir"] = data_dirs.pop()
+            for table in valid_tables:
+                table.pop("data_dir", None)
+            self._drop_defaults({"tracing.dir": data_dir + "/tracing", "analytic.storage.disk_cache_dir": data_dir + "/cache"})
         for variable, table in storage_tables.items():
             variables[variable] = self._masked(table, tables("horaedb")[variable])
         return variables
@@ -145,13 +140,13 @@ class _Maker:
     def settings(self, unknown_keys: list[str]) -> dict[str, Any]:
         for path in (*_inventory_keys(self._schema.daemon), *unknown_keys):
             self._take(path.split("."))
-        self._drop_same({path: node.default for path, node in self._schema.paths.items() if isinstance(node, Key)})
+        self._drop_defaults({path: node.default for path, node in self._schema.paths.items() if isinstance(node, Key)})
         remaining: dict[str, Any] = self._masked(_without_empty(self._rest, self._tree), ())
         return remaining
 
     def hidden(self, value: Any, name: str, secret: bool) -> Any:
         """Return the value, or an expression with a vault variable if it is secret."""
-        if not secret or self._show:
+        if not secret or self._show_secrets:
             return value
         variable = "vault_%s_%s" % (self._schema.daemon, re.sub(r"\W", "_", name).lower())
         self.notes.append("Put the value of %s into a vault as %s." % (name, variable))
@@ -169,7 +164,7 @@ class _Maker:
             tree = tree.get(step, {}) if isinstance(tree, dict) else {}
         return tree.pop(path[-1], None) if isinstance(tree, dict) else None
 
-    def _drop_same(self, values: Mapping[str, Any]) -> None:
+    def _drop_defaults(self, values: Mapping[str, Any]) -> None:
         """Remove keys that have these values, except in tables that require all of their keys."""
         for path, value in values.items():
             table = self._schema.paths.get(path.rpartition(".")[0])
@@ -184,9 +179,9 @@ class _Maker:
             return {name: self._masked(value, (*path, name)) for name, value in tree.items()}
         node = self._schema.paths.get(".".join(path))
         secret = node.secret if isinstance(node, Key) else bool(path and _SECRET.search(path[-1]))
-        return (
-            self.hidden(tree, ".".join(path), secret) if secret or self._show or not isinstance(tree, str) else schema_values.masked(tree)
-        )
+        if secret or self._show_secrets or not isinstance(tree, str):
+            return self.hidden(tree, ".".join(path), secret)
+        return schema_values.masked(tree)
 
 
 def _inventory_keys(daemon: str) -> list[str]:

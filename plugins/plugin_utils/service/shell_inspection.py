@@ -56,23 +56,19 @@ def script(desired: Desired, provides: Sequence[str] = ()) -> str:
     layout = desired.layout
     outside = [file.path for file in desired.outside]
     links = [path for path, _target in desired.links]
-
-    def quote_all(paths: Sequence[str]) -> str:
-        return " ".join(shlex.quote(path) for path in paths)
-
     return _SCRIPT % {
-        "paths": quote_all([layout.root, layout.generations, *outside, *links, *provides]),
-        "folders": quote_all([layout.generations, desired.directory]),
-        "links": quote_all([*(layout.link(name) for name in inspect.LINKS), *links]),
-        "digests": quote_all([*(posixpath.join(desired.directory, name) for name in desired.texts), *outside, layout.unit]),
-        "texts": quote_all([posixpath.join(desired.directory, MANIFEST), layout.record, layout.distrusted]),
+        "paths": shlex.join([layout.root, layout.generations, *outside, *links, *provides]),
+        "folders": shlex.join([layout.generations, desired.directory]),
+        "links": shlex.join([*(layout.link(name) for name in inspect.LINKS), *links]),
+        "digests": shlex.join([*(posixpath.join(desired.directory, name) for name in desired.texts), *outside, layout.unit]),
+        "texts": shlex.join([posixpath.join(desired.directory, MANIFEST), layout.record, layout.distrusted]),
         "group": shlex.quote(desired.group),
         "root": shlex.quote(layout.root),
         "lock": shlex.quote(layout.lock),
         "service": shlex.quote(layout.service),
         "properties": inspect.PROPERTIES,
         "mark": MARK,
-        "image": quote_all(image.inspect_command(desired.image)) + " >/dev/null 2>&1 && echo image" if desired.image else "",
+        "image": shlex.join(image.inspect_command(desired.image)) + " >/dev/null 2>&1 && echo image" if desired.image else "",
     }
 
 

@@ -12,7 +12,6 @@ from typing import Any
 import pytest
 import tomli_w
 import tomllib
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt import installed_daemon
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.installed_daemon import InstalledDaemon, parse, script
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.variables import adopted
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import defaults
@@ -81,8 +80,7 @@ etcd-start-timeout-ms = 30000
 
 
 def adopt(daemon: str, text: str, show_secrets: bool = False, **fields: Any) -> Any:
-    base = {"config": "/etc/x.toml", "hostname": "host1", "text": text}
-    return adopted(daemon, InstalledDaemon(**{**base, **fields}), "2.1.0", defaults(daemon), show_secrets)
+    return adopted(daemon, InstalledDaemon(config="/etc/x.toml", hostname="host1", text=text, **fields), "2.1.0", defaults(daemon), show_secrets)
 
 
 def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
@@ -190,9 +188,8 @@ def test_a_daemon_installed_by_the_collection_has_nothing_to_adopt() -> None:
     """The notes must not advise stopping the collection's own unit or setting variables that this unit sets."""
     adoption = adopt("horaemeta", 'data-dir = "/srv/meta"\n', unit="horaemeta.service", environment={"HORAE_GENERATION": "0123456789ab"})
     assert "horaemeta_environment" not in adoption.variables
-    assert any("there is nothing to adopt" in note for note in adoption.notes) and not any(
-        "Stop and disable" in note for note in adoption.notes
-    )
+    assert any("there is nothing to adopt" in note for note in adoption.notes)
+    assert not any("Stop and disable" in note for note in adoption.notes)
 
 
 def test_upstream_defaults_that_differ_from_the_collection_become_variables() -> None:
@@ -312,9 +309,9 @@ def test_a_missing_unit_gives_an_empty_result(fake_tools: dict[str, str]) -> Non
 def test_unexpected_output_raises_value_error() -> None:
     for output in ("", "sudo: a password is required\n", "hostname !!!"):
         with pytest.raises(ValueError):
-            installed_daemon.parse(output)
+            parse(output)
 
 
 def test_shell_warnings_and_greetings_are_ignored() -> None:
     noise = "sh: warning: setlocale: LC_ALL: cannot change locale (de_DE.UTF-8)\nGrüße von host1\n"
-    assert installed_daemon.parse(noise + "hostname aG9zdDE=\n" + noise).hostname == "host1"
+    assert parse(noise + "hostname aG9zdDE=\n" + noise).hostname == "host1"
