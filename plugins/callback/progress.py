@@ -79,7 +79,7 @@ STATUS = "horaedb.cluster.status"
 PROBLEM = re.compile(r"^ *PROBLEM +(.*)$", re.MULTILINE)
 
 # Options of ansible-playbook that define the connection to the hosts, with their names in CLIARGS.
-CONNECTS = {"user": "remote_user", "private-key": "private_key_file", "become-method": "become_method", "become-user": "become_user"}
+CONNECTION_OPTIONS = {"user": "remote_user", "private-key": "private_key_file", "become-method": "become_method", "become-user": "become_user"}
 
 
 class CallbackModule(CallbackBase):
@@ -91,18 +91,18 @@ class CallbackModule(CallbackBase):
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
         # (Host, task) -> (start time, task name). Every change is atomic. A lock could be copied by a fork while it is held.
-        self._going_on: dict[tuple[str, str], tuple[float, str]] = {}
-        self._over = threading.Event()
+        self._running_tasks: dict[tuple[str, str], tuple[float, str]] = {}
+        self._finished = threading.Event()
 
     def v2_playbook_on_start(self, _playbook: Any) -> None:
         if self.get_option("every") > 0:
             threading.Thread(target=self._report_progress, args=(self.get_option("every"),), daemon=True).start()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        self._going_on[host.get_name(), task._uuid] = (time.monotonic(), task.get_name())
+        self._running_tasks[host.get_name(), task._uuid] = (time.monotonic(), task.get_name())
 
     def _ended(self, result: Any) -> None:
-        self._going_on.pop((result.host.get_name(), result.task._uuid), None)
+        self._running_tasks.pop((result.host.get_name(), result.task._uuid), None)
 
     v2_runner_on_ok = v2_runner_on_skipped = v2_runner_on_unreachable = _ended
 
@@ -113,10 +113,10 @@ class CallbackModule(CallbackBase):
         # Task name -> number of cluster checks because of this task.
         checks: dict[str, int] = {}
         check_interval = self.get_option("missing")
-        while not self._over.wait(interval):
+        while not self._finished.wait(interval):
             hosts: dict[str, list[str]] = {}
             longest: dict[str, float] = {}
-            for (host, _task), (since, name) in list(self._going_on.items()):
+            for (host, _task), (since, name) in list(self._running_tasks.items()):
                 if (seconds := time.monotonic() - since) >= interval:
                     hosts.setdefault(name, []).append(host)
                     longest[name] = max(seconds, longest.get(name, 0))
@@ -136,7 +136,7 @@ class CallbackModule(CallbackBase):
                     self._display.display("  " + problem)
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        self._over.set()
+        self._finished.set()
         if self.get_option("support") and (stats.failures or stats.dark):
             self._display.display("collecting logs and state for a support request: %s" % SUPPORT)
             process = _run(SUPPORT)
@@ -151,7 +151,7 @@ def _run(playbook: str) -> subprocess.CompletedProcess[str]:
     options += ["--vault-id=%s" % name for name in context.CLIARGS.get("vault_ids") or ()]
     options += ["--vault-password-file=%s" % path for path in context.CLIARGS.get("vault_password_files") or ()]
     options += ["--extra-vars=%s" % text for text in context.CLIARGS.get("extra_vars") or ()]
-    options += ["--%s=%s" % (option, context.CLIARGS[name]) for option, name in CONNECTS.items() if context.CLIARGS.get(name)]
+    options += ["--%s=%s" % (option, context.CLIARGS[name]) for option, name in CONNECTION_OPTIONS.items() if context.CLIARGS.get(name)]
     options += ["--become"] if context.CLIARGS.get("become") else []
     command = [sys.executable, "-m", "ansible", "playbook", *options, playbook]
     process = subprocess.Popen(
@@ -165,12 +165,12 @@ def _run(playbook: str) -> subprocess.CompletedProcess[str]:
         text=True,
         start_new_session=True,
     )
-    atexit.register(_end, process)
+    atexit.register(_terminate, process)
     stdout, errors = process.communicate()
     return subprocess.CompletedProcess(command, process.returncode, stdout, errors)
 
 
-def _end(process: subprocess.Popen[str]) -> None:
+def _terminate(process: subprocess.Popen[str]) -> None:
     """End the playbook. Ctrl-C doesn't reach it, because it has its own session."""
     if process.poll() is None:
         with contextlib.suppress(ProcessLookupError):

@@ -81,11 +81,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         super().parse(inventory, loader, path)
         self._read_config_data(path)
         key = self.get_cache_key(path)
-        use, save = cache and self.get_option("cache"), self.get_option("cache")
-        hosts: Hosts | None = self._cache.get(key) if use else None
+        is_cache_enabled = self.get_option("cache")
+        hosts: Hosts | None = self._cache.get(key) if cache and is_cache_enabled else None
         if hosts is None:
             hosts = self._query()
-            if save:
+            if is_cache_enabled:
                 self._cache[key] = hosts
         for group in ("horaemeta", "horaemeta_leader", "horaedb"):
             self.inventory.add_group(group)
@@ -124,9 +124,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         for member in members:
             urls = [client_url.rstrip("/") for client_url in member.client_urls]
             groups = ["horaemeta", *(["horaemeta_leader"] if leader in urls else [])]
-            member_host = _reached(
-                [str(urlsplit(member_url).hostname) for member_url in (*urls, *member.peer_urls)], address, len(members) == 1, "member " + member.name
-            )
+            advertised = [str(urlsplit(member_url).hostname) for member_url in (*urls, *member.peer_urls)]
+            member_host = _reachable_address(advertised, address, len(members) == 1, "member " + member.name)
             hosts[member.name or "%x" % member.id] = {"groups": groups, "variables": {"ansible_host": member_host, "horaemeta_learner": member.learner}}
         shards: dict[str, list[int]] = {}
         for shard, nodes in sorted(meta.shard_nodes(self.get_option("cluster")).items()):
@@ -134,7 +133,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 shards.setdefault(node, []).append(shard)
         for node, node_shards in shards.items():
             host, _colon, port = node.rpartition(":")
-            host = _reached([host], address, len(members) == 1, "data node " + node)
+            host = _reachable_address([host], address, len(members) == 1, "data node " + node)
             inventory_name = next((name for name, entry in hosts.items() if entry["variables"]["ansible_host"] == host), host)
             entry = hosts.setdefault(inventory_name, {"groups": [], "variables": {"ansible_host": host}})
             entry["groups"].append("horaedb")
@@ -155,7 +154,7 @@ def _version(url: str, client: Client) -> str:
         return ""
 
 
-def _reached(names: Sequence[str], address: str, is_single_member: bool, label: str) -> str:
+def _reachable_address(names: Sequence[str], address: str, is_single_member: bool, label: str) -> str:
     """Return the first address that is reachable from another machine. Upstream's defaults are not: 0.0.0.0 and 127.0.0.1.
 
     address: the address of the queried member. It is also the address of a single member.

@@ -63,10 +63,10 @@ def test_a_remote_host_never_gets_a_loopback_or_wildcard_address(names: list[str
     """Otherwise, with a cluster installed with upstream's defaults, operators who reboot its hosts would reboot their own machine."""
     if expected is None:
         with pytest.raises(AnsibleParserError, match="member one advertises the address localhost"):
-            horaemeta._reached(names, "192.0.2.19", is_single_member, "member one")
+            horaemeta._reachable_address(names, "192.0.2.19", is_single_member, "member one")
     else:
-        assert horaemeta._reached(names, "192.0.2.19", is_single_member, "member one") == expected
-    assert horaemeta._reached(names[:1], "127.0.0.1", is_single_member, "member one") == "127.0.0.1", "a member on this machine keeps the loopback address"
+        assert horaemeta._reachable_address(names, "192.0.2.19", is_single_member, "member one") == expected
+    assert horaemeta._reachable_address(names[:1], "127.0.0.1", is_single_member, "member one") == "127.0.0.1", "a member on this machine keeps the loopback address"
 
 
 def test_the_error_is_clear_when_no_member_answers(world: World, tmp_path: pathlib.Path) -> None:
