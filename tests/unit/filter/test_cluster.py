@@ -1,9 +1,13 @@
-"""The filters as templates use them: they accept values of any type and return file content or a clear error."""
+"""The filters as templates use them: they accept values of any type and return file content or a clear error.
+
+MappingProxyType stands for Ansible's own mappings, which aren't dicts.
+"""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Mapping
+from types import MappingProxyType
 from typing import Any
 
 import pytest
@@ -18,28 +22,12 @@ FILTERS = cluster.FilterModule().filters()
 UNIT = {"description": "d", "user": "u", "group": "g", "command": "c"}
 
 
-class NonDictMapping(Mapping[str, Any]):
-    """A mapping that isn't a dict, like Ansible's own mappings."""
-
-    def __init__(self, values: Mapping[str, Any]) -> None:
-        self._values = values
-
-    def __getitem__(self, key: str) -> Any:
-        return self._values[key]
-
-    def __iter__(self) -> Any:
-        return iter(self._values)
-
-    def __len__(self) -> int:
-        return len(self._values)
-
-
 class TaggedStr(str):
     """A str subclass, like Ansible's strings that carry their origin."""
 
 
 def test_to_toml_writes_plain_types() -> None:
-    tree = NonDictMapping({"a": TaggedStr("x"), "t": NonDictMapping({"n": 1, "on": True, "list": (1, 2)})})
+    tree = MappingProxyType({"a": TaggedStr("x"), "t": MappingProxyType({"n": 1, "on": True, "list": (1, 2)})})
     assert tomllib.loads(FILTERS["to_toml"](tree)) == {"a": "x", "t": {"n": 1, "on": True, "list": [1, 2]}}
 
 
@@ -56,7 +44,7 @@ def test_to_toml_names_the_missing_library(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_config_filters_accept_a_serialized_topology() -> None:
-    serialized = NonDictMapping(good().to_dict())
+    serialized = MappingProxyType(good().to_dict())
     overrides = {"logger": {"level": "debug"}}
     assert FILTERS["horaemeta_config"](serialized, "meta1") == daemon_config.horaemeta_config(good(), "meta1")
     assert FILTERS["horaedb_config"](serialized, "db1", overrides) == daemon_config.horaedb_config(good(), "db1", overrides)
@@ -91,7 +79,7 @@ def test_service_unit_refuses_invalid_options(change: dict[str, Any]) -> None:
 
 def test_host_files_returns_four_files_and_refuses_an_incomplete_spec() -> None:
     spec = {"name": "n", "user": "u", "data_dirs": (TaggedStr("/d"),), "log_dir": "/l"}
-    assert [file["path"] for file in FILTERS["host_files"](NonDictMapping(spec))] == [
+    assert [file["path"] for file in FILTERS["host_files"](MappingProxyType(spec))] == [
         "/etc/sysusers.d/n.conf",
         "/etc/tmpfiles.d/n.conf",
         "/etc/logrotate.d/n",
@@ -207,7 +195,7 @@ def test_daemons_in_use_come_from_the_registered_role_results() -> None:
         "meta1": {"horaemeta_result": {"before": old, "after": old}, "shard_keeper_result": {"before": {}, "after": {}}},
         "other": {},
     }
-    assert FILTERS["daemons_in_use"]([*values, "gone"], NonDictMapping(values)) == {
+    assert FILTERS["daemons_in_use"]([*values, "gone"], MappingProxyType(values)) == {
         "before": {"db1": {"horaedb": old}, "meta1": {"horaemeta": old}},
         "after": {"db1": {"horaedb": new, "meta_proxy": new}, "meta1": {"horaemeta": old}},
     }
@@ -226,15 +214,23 @@ def test_failures_lists_the_failed_hosts_or_all_if_one_is_unreachable() -> None:
     assert FILTERS["failures"](["db1"], values) == {"hosts": ["db1"], "message": "a host can't be reached"}
 
 
+def snapshot(path: str, revision: int, changed: str = "-") -> dict[str, Any]:
+    return {"kind": "snapshot", "path": path, "revision": revision, "keys": 9, "changed": changed}
+
+
+def choose_source(restore_from: str | None, **sources: list[dict[str, Any]]) -> Any:
+    """Call metadata_source with the sources of each member."""
+    registered = {host: {"sources_result": {"sources": host_sources}} for host, host_sources in sources.items()}
+    return FILTERS["metadata_source"](list(sources), registered, "sources_result", restore_from)
+
+
 @pytest.mark.parametrize(
     ("restore_from", "source"),
     [("newest", ("m2", "/var/lib/horaemeta")), ("m1:/backups/old", ("m1", "/backups/old")), ("/srv/copy", ("", "/srv/copy")), (None, None), ("m1", None)],
 )
 def test_the_restore_source_is_the_newest_or_the_named_source(restore_from: Any, source: Any) -> None:
     """If no valid source is named, the refusal lists the sources, newest first."""
-    old, new = ({"kind": kind, "path": path, "revision": revision, "keys": 9, "changed": "-"} for kind, path, revision in SOURCES)
-    hostvars = {"m1": {"sources_result": {"sources": [old]}}, "m2": {"sources_result": {"sources": [new]}}}
-    choice = FILTERS["metadata_source"](["m1", "m2"], hostvars, "sources_result", restore_from)
+    choice = choose_source(restore_from, m1=[snapshot("/backups/old", 7)], m2=[dict(snapshot("/var/lib/horaemeta", 12), kind="database")])
     if source is None:
         positions = [choice["refusal"].index(text) for text in ("restore_from=m2 ", "database", "restore_from=m1:/backups/old ", "snapshot")]
         assert positions == sorted(positions)
@@ -244,20 +240,14 @@ def test_the_restore_source_is_the_newest_or_the_named_source(restore_from: Any,
 
 def test_newest_is_refused_if_the_later_snapshot_has_a_lower_revision() -> None:
     """Metadata discarded by an earlier restore can have the higher revision. It must not replace the changes made since."""
-    discarded = {"kind": "snapshot", "path": "/backups/old", "revision": 5000, "keys": 9, "changed": "2026-11-24T10:00:00Z"}
-    current = {"kind": "snapshot", "path": "/backups/new", "revision": 3500, "keys": 9, "changed": "2026-11-25T10:00:00Z"}
-    choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": [discarded, current]}}}, "sources_result", "newest")
+    choice = choose_source("newest", m1=[snapshot("/backups/old", 5000, "2026-11-24T10:00:00Z"), snapshot("/backups/new", 3500, "2026-11-25T10:00:00Z")])
     assert choice["path"] == "" and "as after a restore" in choice["refusal"] and "restore_from=m1:/backups/new " in choice["refusal"]
 
 
 def test_newest_picks_the_highest_revision_among_snapshots_taken_together() -> None:
     """A member that lags by a few changes may write its snapshot last. That must not cause a refusal."""
-    times = {5000: "2026-11-24T10:00:00Z", 4998: "2026-11-24T10:00:02Z"}
-    hosts = {"m%d" % n: {"kind": "snapshot", "path": "/backups/new", "revision": n, "keys": 9, "changed": changed} for n, changed in times.items()}
-    choice = FILTERS["metadata_source"](
-        list(hosts), {host: {"sources_result": {"sources": [source]}} for host, source in hosts.items()}, "sources_result", "newest"
-    )
-    assert choice == {"host": "m5000", "path": "/backups/new", "refusal": ""}
+    choice = choose_source("newest", m1=[snapshot("/backups/new", 5000, "2026-11-24T10:00:00Z")], m2=[snapshot("/backups/new", 4998, "2026-11-24T10:00:02Z")])
+    assert choice == {"host": "m1", "path": "/backups/new", "refusal": ""}
 
 
 @pytest.mark.parametrize(
@@ -275,18 +265,14 @@ def test_a_path_on_the_controller_may_have_colons(restore_from: str, path: str, 
     """Snapshot names can contain a time. HOST:PATH is never looked up on the controller, and a relative path starts at the operator's directory."""
     monkeypatch.setenv("PWD", "/home/me")
     monkeypatch.setenv("HOME", "/root")
-    old = {"kind": "snapshot", "path": "/backups/old", "revision": 7, "keys": 9, "changed": "-"}
-    choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": [old]}}}, "sources_result", restore_from)
+    choice = choose_source(restore_from, m1=[snapshot("/backups/old", 7)])
     assert (choice["host"], choice["path"], bool(choice["refusal"])) == ("", path, not path)
 
 
 @pytest.mark.parametrize("restore_from", ["newest", "m1", None])
 def test_without_member_sources_the_refusal_suggests_a_controller_path(restore_from: Any) -> None:
     """`newest` must be neither treated as a file name nor suggested if there are no sources."""
-    choice = FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": []}}}, "sources_result", restore_from)
+    choice = choose_source(restore_from, m1=[])
     assert choice["path"] == "" and "no member has" in choice["refusal"] and ("m1" in choice["refusal"]) == (restore_from == "m1")
     assert "restore_from=PATH" in choice["refusal"] and "`restored`" in choice["refusal"] and "newest" not in choice["refusal"]
-    assert FILTERS["metadata_source"](["m1"], {"m1": {"sources_result": {"sources": []}}}, "sources_result", "/srv/copy")["path"] == "/srv/copy"
-
-
-SOURCES = (("snapshot", "/backups/old", 7), ("database", "/var/lib/horaemeta", 12))
+    assert choose_source("/srv/copy", m1=[])["path"] == "/srv/copy"

@@ -11,6 +11,7 @@ import sys
 import tarfile
 import zipfile
 from collections.abc import Mapping
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -35,6 +36,13 @@ def sample_items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "
     return bundle_archive.items_of(programs, wheels, Item("collection/c-%s.tar.gz" % version, b"c"), b"ansible-core\n", "3.11")
 
 
+def unpack_bundle(items: list[Item], parent: pathlib.Path) -> pathlib.Path:
+    """Write the bundle, unpack it, and return its folder."""
+    bundle_archive.write(items, parent / "bundle.tar", check=False)
+    shutil.unpack_archive(parent / "bundle.tar", parent)
+    return parent / bundle_archive.FOLDER
+
+
 def test_the_same_contents_give_a_byte_identical_archive(tmp_path: pathlib.Path) -> None:
     """Local timestamps, owners and file order must not affect the archive, and a second run must not rewrite it."""
     dest, other = tmp_path / "one.tar", tmp_path / "other.tar"
@@ -51,10 +59,7 @@ def test_the_same_contents_give_a_byte_identical_archive(tmp_path: pathlib.Path)
 
 def test_the_checksums_cover_every_file(tmp_path: pathlib.Path) -> None:
     """install.sh must detect a file that was damaged in transit."""
-    bundle_archive.write(sample_items(tmp_path / "here"), tmp_path / "b.tar", check=False)
-    with tarfile.open(tmp_path / "b.tar") as archive:
-        archive.extractall(tmp_path)
-    folder = tmp_path / bundle_archive.FOLDER
+    folder = unpack_bundle(sample_items(tmp_path / "here"), tmp_path)
     check = ["sha256sum", "--check", "--quiet", "--strict", "SHA256SUMS"]
     assert subprocess.run(check, cwd=folder, check=False).returncode == 0
     listed = {line.split("  ")[1] for line in (folder / "SHA256SUMS").read_text().splitlines()}
@@ -70,10 +75,7 @@ def test_the_checksums_cover_every_file(tmp_path: pathlib.Path) -> None:
 def test_install_refuses_another_python_version(tmp_path: pathlib.Path) -> None:
     (tmp_path / "pip-1.whl").write_bytes(b"")
     bundle_items = bundle_archive.items_of({}, [tmp_path / "pip-1.whl"], Item("collection/c.tar.gz", b"c"), b"", "3.7")
-    bundle_archive.write(bundle_items, tmp_path / "b.tar", check=False)
-    with tarfile.open(tmp_path / "b.tar") as archive:
-        archive.extractall(tmp_path)
-    result = subprocess.run([tmp_path / bundle_archive.FOLDER / "install.sh"], capture_output=True, text=True, check=False)
+    result = subprocess.run([unpack_bundle(bundle_items, tmp_path) / "install.sh"], capture_output=True, text=True, check=False)
     assert result.returncode != 0 and "wheels in this bundle are for Python 3.7" in result.stderr
 
 
@@ -92,11 +94,8 @@ def test_a_newer_bundle_is_installed_over_an_older_one(tmp_path: pathlib.Path) -
     """install.sh must ignore the files that the older bundle left behind."""
     (tmp_path / "python").write_text(FAKE_PYTHON)
     (tmp_path / "python").chmod(0o755)
-    folder = tmp_path / bundle_archive.FOLDER
     for version in ("1", "2"):
-        bundle_archive.write(sample_items(tmp_path / "here", version=version), tmp_path / "b.tar", check=False)
-        with tarfile.open(tmp_path / "b.tar") as archive:
-            archive.extractall(tmp_path)
+        folder = unpack_bundle(sample_items(tmp_path / "here", version=version), tmp_path)
     assert len(list(folder.glob("collection/*"))) == 2
     subprocess.run([folder / "install.sh"], env={**os.environ, "PYTHON": str(tmp_path / "python")}, check=True)
     arguments = (folder / "arguments").read_text().splitlines()
@@ -183,19 +182,19 @@ class FakeVariables:
         return {name: host_vars.get(name, default) for name, default in defaults.items()}
 
 
-class FakeTask:
-    check_mode = False
-
-
 class BundleAction(ActionModule):
     def __init__(self) -> None:
-        self._task = FakeTask()  # type: ignore[assignment]
+        self._task = SimpleNamespace(check_mode=False)  # type: ignore[assignment]
 
     def _find_needle(self, _folder: str, name: str) -> str:
         return name
 
 
 META = {"m1": {"horaemeta_binary": sys.executable}}
+
+
+def with_data_node(**variables: str) -> dict[str, Any]:
+    return {"horaemeta": META, "horaedb": {"d1": variables}}
 
 
 @pytest.mark.parametrize(
@@ -211,21 +210,9 @@ META = {"m1": {"horaemeta_binary": sys.executable}}
             {"horaemeta": {"m1": {"horaemeta_binary": ["https://me:canary@example.com/a", "/a"]}, "m2": {"horaemeta_binary": "/b"}}},
             "there are: https://example.com/a, /a on m1; /b on m2",
         ),
-        (
-            {},
-            {"horaemeta": META, "horaedb": {"d1": {"horaedb_binary": "docker://a", "horaedb_install_method": "podman"}}},
-            "horaedb_install_method.*d1",
-        ),
-        (
-            {},
-            {"horaemeta": META, "horaedb": {"d1": {"horaedb_binary": "docker://a"}}},
-            "digest.*horaedb_binary",
-        ),
-        (
-            {},
-            {"horaemeta": META, "horaedb": {"d1": {"horaedb_binary": "/nonexistent/db"}}},
-            "/nonexistent/db on the controller: No such file",
-        ),
+        ({}, with_data_node(horaedb_binary="docker://a", horaedb_install_method="podman"), "horaedb_install_method.*d1"),
+        ({}, with_data_node(horaedb_binary="docker://a"), "digest.*horaedb_binary"),
+        ({}, with_data_node(horaedb_binary="/nonexistent/db"), "/nonexistent/db on the controller: No such file"),
     ],
 )
 def test_invalid_bundle_options_are_refused_and_nothing_is_written(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -15,26 +16,13 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import read
 from tests.unit.helpers.cluster_world import World
 
 
-class FakeTemplar:
-    def template(self, value: Any) -> Any:
-        return value
-
-
-class FakeConnection:
-    def __init__(self, pipelining: bool) -> None:
-        self.pipelining = pipelining
-
-    def is_pipelining_enabled(self) -> bool:
-        return self.pipelining
-
-
 class FakeAction:
     """A fake action plugin that runs commands on this machine, without access to the collection."""
 
-    _templar = FakeTemplar()
+    _templar = SimpleNamespace(template=lambda value: value)
 
     def __init__(self, pipelining: bool = True) -> None:
-        self._connection = FakeConnection(pipelining)
+        self._connection = SimpleNamespace(is_pipelining_enabled=lambda: pipelining)
         self.modules: list[tuple[str, dict[str, Any]]] = []
 
     def _low_level_execute_command(self, command: str, in_data: bytes) -> dict[str, Any]:
@@ -63,7 +51,7 @@ def test_the_fast_path_matches_the_module_without_the_collection_installed(world
 
 @pytest.mark.parametrize(
     ("pipelining", "python", "overrides"),
-    [(False, "", {}), (True, "/no/python", {}), (True, "echo hallo #", {}), (True, "echo 3 #", {}), (True, sys.executable, {"request_timeout": 0})],
+    [(False, "", {}), (True, "/no/python", {}), (True, "echo hello #", {}), (True, "echo 3 #", {}), (True, sys.executable, {"request_timeout": 0})],
     ids=["no pipelining", "no such Python", "the output is not JSON", "the output is a number", "a wrong option"],
 )
 def test_the_module_runs_if_the_fast_path_fails(world: World, pipelining: bool, python: str, overrides: dict[str, Any]) -> None:
