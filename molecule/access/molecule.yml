@@ -1,5 +1,5 @@
 ---
-# Users, the firewall and HTTPS, beside ufw and firewalld. `spare` is a client, a stranger, and later a member. The test deploys the cluster.
+# Users, the firewall and HTTPS, beside ufw and firewalld. `spare` is a client, an unauthorized host, and later a member. The test deploys the cluster.
 platforms:
   - {name: meta1, groups: [horaemeta]}
   - {name: meta2, groups: [horaemeta]}

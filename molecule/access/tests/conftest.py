@@ -1,4 +1,4 @@
-"""One cluster for all tests of this scenario, which run in their order. This machine is the administrator."""
+"""One cluster for all tests of this scenario, which run in the order of their file. This machine is the administrator."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.support.site import Site
 
 
 @pytest.fixture(scope="session")
-def network(machines: Machines) -> Network:  # noqa: F811
+def network(machines: Machines) -> Network:  # noqa: F811 (the parameter requests the imported fixture)
     return Network(machines)
 
 

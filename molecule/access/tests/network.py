@@ -12,7 +12,7 @@ MEMBER_PORTS = {2379, 2380, 8080}
 NODE_PORTS = {5440, 5443, 8831, 3307, 5433}
 # meta1 and meta3 only have the collection's table.
 UFW, FIREWALLD = ("db1",), ("db2", "meta2")
-# All ports at once, because ufw doesn't answer.
+# Scan all ports at once, because ufw drops packets and each blocked port takes the whole timeout.
 _SCAN = """
 import concurrent.futures, json, socket, sys
 source, targets = sys.argv[1], json.loads(sys.argv[2])
@@ -28,7 +28,7 @@ with concurrent.futures.ThreadPoolExecutor(len(targets)) as pool:
 
 
 class Network:
-    """The host `spare` has two addresses: its first is a stranger's, and the second a client's."""
+    """The host `spare` has two addresses: the first has no access, and the second is a permitted client."""
 
     def __init__(self, machines: Machines) -> None:
         self._machines = machines

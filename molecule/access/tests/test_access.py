@@ -41,7 +41,7 @@ def assert_no_secret(output: str, secured: dict[str, object]) -> None:
     assert str(secured["horaedb_tls_key"]).splitlines()[1] not in output
 
 
-def assert_only_those_who_belong_get_in(network: Network) -> None:
+def assert_only_permitted_sources_connect(network: Network) -> None:
     assert network.open_ports("spare", HOSTS) == dict.fromkeys(HOSTS, SSH)
     assert network.open_ports("spare", HOSTS, network.client) == dict.fromkeys(MEMBERS, SSH) | dict.fromkeys(NODES, SSH | {5443, 8831})
     assert network.open_ports("db1", [*MEMBERS, "db2"]) == dict.fromkeys(MEMBERS, SSH | {2379, 8080}) | {"db2": SSH | {5440, 8831}}
@@ -64,7 +64,7 @@ def test_fresh_hosts_with_ufw_and_firewalld_are_deployed(operator: Operator, net
     assert all(text in planned for text in ("reject with tcp reset", "ufw allow from " + network.client, '<source address="%s"/>' % network.client))
     assert [host for host in HOSTS if "horaedb" in network.rules(host)] == []
     assert_no_secret(planned + operator.done("site", "--diff", "-vvv", **secured).output, secured)
-    assert_only_those_who_belong_get_in(network)
+    assert_only_permitted_sources_connect(network)
     assert operator.done("site").changed == 0
 
 
@@ -77,7 +77,7 @@ def test_clients_need_a_password(cluster: Cluster, secured: dict[str, Any], node
     assert status_of(https + "/debug/config", OLD, trusted, None) == 403
 
 
-def test_a_certificate_is_renewed_and_a_deleted_table_returns(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
+def test_a_certificate_is_renewed_and_deleted_firewall_rules_are_restored(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
     """A renewal doesn't restart HoraeDB, and status.yml reports missing rules."""
     before = [services.process(machines.on(node), "horaedb") for node in NODES]
     machines.on("meta3").check_output("nft delete table inet horaedb_cluster")
@@ -92,18 +92,18 @@ def test_a_certificate_is_renewed_and_a_deleted_table_returns(operator: Operator
 
 def test_a_password_changes_with_an_upgrade(operator: Operator, cluster: Cluster, load: Load, machines: Machines, secured: dict[str, Any], tmp_path: Path) -> None:
     """The old password stops working, other users lose no rows, and no password leaks."""
-    later = programs.variables(programs.later(tmp_path, 1))["horaedb_binary"]
+    new_binary = programs.variables(programs.later(tmp_path, 1))["horaedb_binary"]
     with load.phase("`upgrade.yml` with a new password"):
-        output = operator.done("upgrade", "--diff", horaedb_binary=later, horaedb_users=dict([LOGIN, NEW])).output
+        output = operator.done("upgrade", "--diff", horaedb_binary=new_binary, horaedb_users=dict([LOGIN, NEW])).output
     load.assert_kept()
     assert [status_of("http://%s/sql" % cluster.sql(node), login) for node in NODES for login in (OLD, NEW)] == [401, 200, 401, 200]
     assert_no_secret(output, secured)
     assert canary.leaks_on(machines.on("db1")) + canary.leaks_on(machines.on("meta1")) + canary.leaks_in_etcd(cluster.members["meta1"]) == []
-    holders = canary.holders(machines.on("db1"))
-    assert holders and {Path(path).name for path in holders} == {"users.csv"}
+    files_with_secrets = canary.holders(machines.on("db1"))
+    assert files_with_secrets and {Path(path).name for path in files_with_secrets} == {"users.csv"}
 
 
-def test_the_rules_return_after_a_reboot(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
+def test_the_firewall_rules_survive_a_reboot(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
     """The rules are loaded at boot and survive a reload of nftables.service."""
     operator.done("stop")
     machines.on("meta1").check_output("systemctl enable nftables")
@@ -115,7 +115,7 @@ def test_the_rules_return_after_a_reboot(operator: Operator, cluster: Cluster, m
     cluster.assert_whole()
     machines.on("meta1").check_output("systemctl reload nftables")
     until(lambda: None if "horaedb_cluster" in machines.on("meta1").check_output("nft list tables") else "meta1 has no table", 10)
-    assert_only_those_who_belong_get_in(network)
+    assert_only_permitted_sources_connect(network)
 
 
 def test_the_metadata_is_restored(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:

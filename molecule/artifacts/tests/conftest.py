@@ -27,7 +27,7 @@ class Images:
 
 
 @pytest.fixture(scope="session", autouse=True)
-def own_cache(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+def empty_cache(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """Use an empty cache, so that no earlier run has pulled the images already."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("XDG_CACHE_HOME", str(tmp_path_factory.mktemp("cache")))
@@ -36,31 +36,31 @@ def own_cache(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 
 
 @pytest.fixture(scope="session")
-def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registry]:
-    with registry.running(Registry(tmp_path_factory.mktemp("shop") / "registry")) as running:
+def public_registry(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registry]:
+    with registry.running(Registry(tmp_path_factory.mktemp("public") / "registry")) as running:
         yield running
 
 
 @pytest.fixture(scope="session")
-def locked_shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registry]:
-    with registry.running(Registry(tmp_path_factory.mktemp("locked") / "registry", login=True)) as running:
+def private_registry(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registry]:
+    with registry.running(Registry(tmp_path_factory.mktemp("private") / "registry", login=True)) as running:
         yield running
 
 
-def pushed(destination: Registry, folder: Path, tag: str, binaries: Mapping[str, Path]) -> Images:
+def push_images(destination: Registry, folder: Path, tag: str, binaries: Mapping[str, Path]) -> Images:
     layouts = {name: registry.image(folder / name, name, path) for name, path in binaries.items()}
     return Images(layouts, {name: destination.push(layout, name, tag) for name, layout in layouts.items()}, binaries)
 
 
 @pytest.fixture(scope="session")
-def first(shop: Registry, tmp_path_factory: pytest.TempPathFactory) -> Images:
-    return pushed(shop, tmp_path_factory.mktemp("first"), "v1", programs.given())
+def first_images(public_registry: Registry, tmp_path_factory: pytest.TempPathFactory) -> Images:
+    return push_images(public_registry, tmp_path_factory.mktemp("first"), "v1", programs.given())
 
 
 @pytest.fixture
-def second(shop: Registry, tmp_path: Path) -> Images:
+def next_images(public_registry: Registry, tmp_path: Path) -> Images:
     """Images of the next version, which no test has pulled yet."""
-    return pushed(shop, tmp_path, "v2", programs.later(tmp_path / "programs", 1))
+    return push_images(public_registry, tmp_path, "v2", programs.later(tmp_path / "programs", 1))
 
 
 @pytest.fixture(scope="session")

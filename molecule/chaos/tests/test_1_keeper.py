@@ -1,4 +1,4 @@
-"""Unplanned absences of data nodes: with the shard keepers no shard is forgotten, without them the node's shards are.
+"""Unplanned absences of data nodes: HoraeMeta forgets the node's shards only if no shard keeper runs.
 HORAE_AWAY sets the length of the absence in seconds.
 """
 
@@ -19,35 +19,35 @@ from tests.support.traffic import Refused
 Fault = Callable[[contextlib.ExitStack, Machines, Cluster], None]
 
 
-def killed(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
+def kill_node(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
     stack.enter_context(machines.killed("db1", "horaedb"))
 
 
-def stopped(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
+def freeze_node(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
     stack.enter_context(machines.frozen("db2", "horaedb"))
 
 
-def cut_off(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
+def disconnect_node(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
     stack.enter_context(machines.cut_off("db3"))
 
 
-def without_power(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
+def power_off_node(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
     stack.enter_context(machines.without_power("db1"))
 
 
-def two_within_three_seconds(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
+def kill_two_nodes(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
     stack.enter_context(machines.killed("db2", "horaedb"))
     pass_time(3)
     stack.enter_context(machines.killed("db3", "horaedb"))
 
 
-def leader_and_node(stack: contextlib.ExitStack, machines: Machines, cluster: Cluster) -> None:
+def kill_node_and_power_off_leader(stack: contextlib.ExitStack, machines: Machines, cluster: Cluster) -> None:
     leader = cluster.leader()
     stack.enter_context(machines.killed("db1", "horaedb"))
     stack.enter_context(machines.without_power(leader))
 
 
-def unanswered(cluster: Cluster, hosts: Iterable[str]) -> str | None:
+def request_error(cluster: Cluster, hosts: Iterable[str]) -> str | None:
     try:
         for host in hosts:
             cluster.ready(host)
@@ -59,23 +59,23 @@ def unanswered(cluster: Cluster, hosts: Iterable[str]) -> str | None:
 # Each fault, with the hosts that lose their shards if no keeper runs. If the leader dies together with a data node, the next leader
 # has never received a heartbeat from that node and can't forget it.
 FAULTS: dict[str, tuple[Fault, set[str]]] = {
-    "SIGKILL of a data node": (killed, {"db1"}),
-    "the leader's host and a data node at once": (leader_and_node, set()),
-    "SIGSTOP of a data node": (stopped, {"db2"}),
-    "a data node's cable pulled": (cut_off, {"db3"}),
-    "a data node's host without power": (without_power, {"db1"}),
-    "two data nodes within 3 s": (two_within_three_seconds, {"db2", "db3"}),
+    "SIGKILL of a data node": (kill_node, {"db1"}),
+    "simultaneous failure of the leader's host and a data node": (kill_node_and_power_off_leader, set()),
+    "SIGSTOP of a data node": (freeze_node, {"db2"}),
+    "network outage of a data node": (disconnect_node, {"db3"}),
+    "power failure of a data node": (power_off_node, {"db1"}),
+    "SIGKILL of two data nodes within 3 s": (kill_two_nodes, {"db2", "db3"}),
 }
 CASES = [pytest.param(fault_name, marks=[] if number == 0 else pytest.mark.only_with("HORAE_FAULTS")) for number, fault_name in enumerate(FAULTS)]
 
 
-@pytest.mark.parametrize("what", CASES)
-def test_a_node_that_comes_back_finds_its_shards(
-    cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, what: str
+@pytest.mark.parametrize("fault_name", CASES)
+def test_an_absent_node_keeps_its_shards(
+    cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, fault_name: str
 ) -> None:
     """The keepers detect the fault in time, also after an election, and move the leadership to a reachable member."""
-    view, (fault, _hosts) = cluster.assert_whole(30), FAULTS[what]
-    with load.phase("%s, for %g s" % (what, away)):
+    view, (fault, _hosts) = cluster.assert_whole(30), FAULTS[fault_name]
+    with load.phase("%s, for %g s" % (fault_name, away)):
         with contextlib.ExitStack() as stack:
             fault(stack, machines, cluster)
             pass_time(away)
@@ -85,20 +85,20 @@ def test_a_node_that_comes_back_finds_its_shards(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.parametrize("what", [case for case in CASES if FAULTS[str(case.values[0])][1]])
+@pytest.mark.parametrize("fault_name", [case for case in CASES if FAULTS[str(case.values[0])][1]])
 def test_without_keepers_an_absent_node_loses_its_shards(
-    operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, what: str
+    operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, fault_name: str
 ) -> None:
     """Control case: if the shards survived without the keepers, the tests above would prove nothing."""
-    view, (fault, hosts) = cluster.assert_whole(30), FAULTS[what]
+    view, (fault, hosts) = cluster.assert_whole(30), FAULTS[fault_name]
     lost = {shard for shard, host in view.items() if host in hosts}
-    with load.phase("%s, for %g s without keepers, then `repair.yml`" % (what, away)):
+    with load.phase("%s, for %g s without keepers, then `repair.yml`" % (fault_name, away)):
         with machines.stopped(KEEPER, *cluster.members):
             with contextlib.ExitStack() as stack:
                 fault(stack, machines, cluster)
                 pass_time(away)
                 until(lambda: "shards are still mapped" if lost & set(keys.view()) else None, 6)
-            until(lambda: unanswered(cluster, hosts), 30)
+            until(lambda: request_error(cluster, hosts), 30)
             # Wait for a scheduler tick and heartbeats, to show that the shards don't return by themselves.
             pass_time(6)
             assert set(cluster.view()) == set(view) - lost
@@ -106,23 +106,23 @@ def test_without_keepers_an_absent_node_loses_its_shards(
     assert cluster.assert_whole() == view
 
 
-def cut_off_for_a_while(cluster: Cluster, keys: Keys, machines: Machines, view: dict[int, str], away: float) -> None:
-    """Cut the leader off until the old leader follows a new one.
+def disconnect_leader_temporarily(cluster: Cluster, keys: Keys, machines: Machines, view: dict[int, str], away: float) -> None:
+    """Disconnect the leader, reconnect it, and wait until it follows the new leader.
     Then move the leadership again, so that a member reloads the shard map from etcd.
     """
     with machines.cut_off(cluster.leader()):
         pass_time(away)
         until(lambda: keys.differs(view), 25)
-    # The cut-off etcd needs up to 10 s to find the others again, and HoraeMeta 2 s more to follow the new leader.
-    until(lambda: disagreed(cluster), 60)
+    # The disconnected etcd needs up to 10 s to find the others again, and HoraeMeta 2 s more to follow the new leader.
+    until(lambda: leader_disagreement(cluster), 60)
     leader = cluster.leader()
     cluster.move_leader(next(host for host in cluster.members if host != leader))
 
 
-def test_no_shard_is_closed_while_a_member_is_gone(cluster: Cluster, load: Load, machines: Machines) -> None:
+def test_no_shard_is_closed_while_a_member_is_unreachable(cluster: Cluster, load: Load, machines: Machines) -> None:
     """HoraeDB must not renew its shard locks through an unreachable member: it would close and reopen shards during the whole absence."""
     view, closed = cluster.assert_whole(30), shards_closed(cluster, machines)
-    with load.phase("the leader's cable pulled, for longer than shard locks live"), machines.cut_off(cluster.leader()):
+    with load.phase("network outage of the leader, until after the shard locks would expire"), machines.cut_off(cluster.leader()):
         pass_time(35)
     assert shards_closed(cluster, machines) == closed
     assert cluster.assert_whole(60) == view
@@ -133,7 +133,7 @@ def shards_closed(cluster: Cluster, machines: Machines) -> dict[str, int]:
     return {host: int(machines.on(host).check_output("grep -c 'Shard lock is released' /var/log/horaedb/horaedb.log || test $? = 1")) for host in cluster.nodes}
 
 
-def disagreed(cluster: Cluster) -> str | None:
+def leader_disagreement(cluster: Cluster) -> str | None:
     try:
         cluster.leader()
     except Refused as refused:
@@ -141,13 +141,13 @@ def disagreed(cluster: Cluster) -> str | None:
     return None
 
 
-def test_a_leader_that_was_cut_off_takes_no_shard_from_the_next_one(
+def test_a_disconnected_leader_drops_no_shards(
     cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float
 ) -> None:
     """A leader without a network must not forget the data nodes and write this to etcd after its return."""
     view = cluster.assert_whole(30)
-    with load.phase("the leader's cable pulled, for %g s" % away):
-        cut_off_for_a_while(cluster, keys, machines, view, away)
+    with load.phase("network outage of the leader, for %g s" % away):
+        disconnect_leader_temporarily(cluster, keys, machines, view, away)
         until(cluster.problem, 60)
     assert cluster.assert_whole() == view
 
@@ -156,9 +156,9 @@ def test_a_leader_that_was_cut_off_takes_no_shard_from_the_next_one(
 def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
     """Control case: if the shards survived without the keepers, the test above would prove nothing."""
     view = cluster.assert_whole(30)
-    with load.phase("the leader's cable pulled, for %g s without keepers, then `repair.yml`" % away):
+    with load.phase("network outage of the leader, for %g s without keepers, then `repair.yml`" % away):
         with machines.stopped(KEEPER, *cluster.members):
-            cut_off_for_a_while(cluster, keys, machines, view, away)
+            disconnect_leader_temporarily(cluster, keys, machines, view, away)
             assert set(cluster.view()) < set(view)
         operator.done("repair")
     assert cluster.assert_whole() == view

@@ -19,63 +19,63 @@ from tests.support.operator import Operator, Processes, once
 TEN_MINUTES = 600
 RESTART = "TASK [horaedb.cluster.horaedb : Restart the data node]"
 # Longer than a restart and the check after it.
-CUT = 20.0
+OUTAGE_SECONDS = 20.0
 # Three times the duration of a successful start, so that a failing one doesn't take the whole 60 s.
-PATIENCE = {"horaedb_ready_timeout": 15}
+SHORT_TIMEOUT = {"horaedb_ready_timeout": 15}
 # The killed member may have been the leader. Its successor needs up to 16 s.
-WITHOUT_LEADER = {"horaedb_ready_timeout": 30}
+ELECTION_TIMEOUT = {"horaedb_ready_timeout": 30}
 
 
-def replaced(before: Processes, after: Processes, unit: str) -> set[str]:
+def restarted_hosts(before: Processes, after: Processes, unit: str) -> set[str]:
     return {host for host, name in before if name == unit and before[host, name].pid != after[host, name].pid}
 
 
 @pytest.mark.only_with("HORAE_FAULTS")
-def test_a_roll_stops_when_another_daemon_fails(
+def test_a_rolling_restart_stops_when_another_daemon_fails(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
-    """While a member or data node is down, the next stop would cost the quorum, or the shards of a second node."""
+    """While a member or data node is down, the next stop would lose the quorum or the shards of a second node."""
     view, before = cluster.assert_whole(30), running()
     victims = (("meta2", "horaemeta"), ("db3", "horaedb"))
 
-    def fail() -> None:
-        until(lambda: None if replaced(before, running(), "horaedb") else "db1 has not stopped", 90)
+    def kill_victims() -> None:
+        until(lambda: None if restarted_hosts(before, running(), "horaedb") else "db1 has not stopped", 90)
         for place in victims:
             machines.kill(*place)
 
-    with load.phase("`restart.yml`, and meanwhile a member and another data node are killed"):
+    with load.phase("`restart.yml` while a member and another data node are killed"):
         try:
-            # After the check before the first node: that node restarts with everything healthy, the second one must not.
+            # The daemons fail after the health check for db1. So db1 is restarted, but db2 must not be.
             expect = ("member meta2", "doesn't answer")
-            run = operator.refused("restart", "--limit", "db1,db2", extra=WITHOUT_LEADER, watch=once(RESTART, do=fail), expect=expect)
+            run = operator.refused("restart", "--limit", "db1,db2", extra=ELECTION_TIMEOUT, watch=once(RESTART, do=kill_victims), expect=expect)
             assert "data node db3" in run.output
             until(lambda: keys.differs(view), 15)
         finally:
             for place in victims:
                 machines.revive(*place)
         until(cluster.problem, 60)
-    assert replaced(before, running(), "horaedb") == {"db1", "db3"}
+    assert restarted_hosts(before, running(), "horaedb") == {"db1", "db3"}
     assert cluster.assert_whole() == view
     assert keys.journal()[-1]["result"] == "failed"
 
 
 @pytest.mark.only_with("HORAE_FAULTS")
-def test_a_roll_waits_for_a_member_that_cannot_be_reached_for_a_while(
+def test_a_rolling_restart_waits_for_an_unreachable_member(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
     """A member without a network doesn't count as healthy, and the run continues after its return."""
     view, before = cluster.assert_whole(30), running()
-    rolled: list[set[str]] = []
+    restarted_during_outage: list[set[str]] = []
 
-    def cut() -> None:
+    def disconnect_member() -> None:
         with machines.cut_off("meta3"):
-            pass_time(CUT)
-            rolled.append(replaced(before, running(), "horaedb"))
+            pass_time(OUTAGE_SECONDS)
+            restarted_during_outage.append(restarted_hosts(before, running(), "horaedb"))
 
-    with load.phase("`restart.yml`, and meanwhile a member's cable is pulled for %g s" % CUT):
-        operator.done("restart", "--limit", "db1,db2", watch=once(RESTART, do=cut))
-    assert rolled[0] <= {"db1"}, "a second node went down while a member was missing"
-    assert replaced(before, running(), "horaedb") == {"db1", "db2"}
+    with load.phase("`restart.yml` while a member is disconnected for %g s" % OUTAGE_SECONDS):
+        operator.done("restart", "--limit", "db1,db2", watch=once(RESTART, do=disconnect_member))
+    assert restarted_during_outage[0] <= {"db1"}, "a second node went down while a member was missing"
+    assert restarted_hosts(before, running(), "horaedb") == {"db1", "db2"}
     assert cluster.assert_whole() == view
 
 
@@ -87,7 +87,7 @@ def test_a_killed_proxy_and_wrong_clocks_are_harmless(
     view = cluster.assert_whole(30)
     with machines.another_time("meta2", TEN_MINUTES, "horaemeta", KEEPER), machines.another_time("db2", -TEN_MINUTES, "horaedb"):
         machines.on("meta2").check_output("systemctl restart %s" % KEEPER)
-        with load.phase("`restart.yml`, a proxy killed, the clocks of two hosts 10 minutes off"):
+        with load.phase("`restart.yml` with a killed proxy and two clocks that are 10 minutes off"):
             operator.done("restart", watch=once(RESTART, do=lambda: machines.crash("db3", "horaedb-meta-proxy")))
         assert cluster.assert_whole() == view
         # Make the member with the wrong clock responsible for the other hosts.
@@ -124,10 +124,10 @@ def test_a_node_with_a_wrong_configuration_is_rolled_back(
     # No etcd listens there: HoraeDB starts and answers, but never gets a shard lock.
     bad_settings = {"horaedb_settings": {"cluster_deployment": {"etcd_client": {"server_addrs": ["127.0.0.1:9"]}}}}
     with load.phase("`upgrade.yml` with a configuration that never gets ready"):
-        operator.refused("upgrade", hosts={host: {**PATIENCE, **bad_settings} for host in cluster.nodes}, expect=("Failed to grant lease",))
+        operator.refused("upgrade", hosts={host: {**SHORT_TIMEOUT, **bad_settings} for host in cluster.nodes}, expect=("Failed to grant lease",))
     after = running()
     first = next(iter(cluster.nodes))
-    assert replaced(before, after, "horaedb") == {first}
+    assert restarted_hosts(before, after, "horaedb") == {first}
     assert after[first, "horaedb"].generation == before[first, "horaedb"].generation
     assert cluster.assert_whole() == view
 

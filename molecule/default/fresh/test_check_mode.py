@@ -15,6 +15,6 @@ def test_check_mode_on_fresh_hosts_predicts_all_changes_and_makes_none(inventory
     before = fingerprint.take(hosts)
     run = playbook.run("site.yml", inventory, "--check", "--diff")
     assert run.rc == 0, run.output
-    assert all(run.recap[host]["changed"] for host in hosts), "nothing is foreseen on some host:\n" + run.output
+    assert all(run.recap[host]["changed"] for host in hosts), "check mode predicts no change for at least one host:\n" + run.output
     assert "horaemeta.toml" in run.output and "horaedb.toml" in run.output, "no diff of the configurations:\n" + run.output
     assert fingerprint.differences(before, fingerprint.take(hosts)) == []

@@ -84,7 +84,7 @@ def processes(cluster: Cluster, on: Callable[[str], Any]) -> Callable[[], Proces
 
 
 # systemd's messages about a unit, and the daemons' last panics.
-LAST_WORDS = "journalctl --unit=%s --lines=6 --no-pager --output=short-precise; grep -ahE 'panic|SIGSEGV' /var/log/horaemeta/* /var/log/horaedb/* | tail -n 4"
+RECENT_LOGS = "journalctl --unit=%s --lines=6 --no-pager --output=short-precise; grep -ahE 'panic|SIGSEGV' /var/log/horaemeta/* /var/log/horaedb/* | tail -n 4"
 
 
 @pytest.fixture(autouse=True)
@@ -93,7 +93,7 @@ def left_whole(cluster: Cluster, operator: Operator, failed: Callable[[], bool],
     yield
     if failed():
         for host, unit in [*((host, "horaemeta") for host in cluster.members), *((host, "horaedb") for host in cluster.nodes)]:
-            print("%s, %s:\n%s" % (host, unit, on(host).run(LAST_WORDS, unit).stdout))
+            print("%s, %s:\n%s" % (host, unit, on(host).run(RECENT_LOGS, unit).stdout))
     try:
         assert not failed(), "the test failed"
         cluster.assert_whole()

@@ -23,14 +23,14 @@ UNITS = [
 ]
 CONFIGS = {"horaemeta": "horaemeta.toml", "horaedb": "horaedb.toml", "horaedb-meta-proxy": "haproxy.cfg", "horaedb-shard-keeper": "keeper.json"}
 # systemd's exposure level. In a container the user namespace is disabled, which alone adds 1.1.
-EXPOSURE = 2.0
+MAX_EXPOSURE = 2.0
 
 
 def test_served_shards_match_the_view_and_the_record(cluster: Cluster) -> None:
     """After site.yml, every shard is mapped, Ready on its node, and recorded correctly."""
     view = cluster.assert_whole(timeout=0)
     assert set(view) == SHARDS
-    assert set(view.values()) == set(cluster.nodes), "a data node without any shard"
+    assert set(view.values()) == set(cluster.nodes), "a data node has no shards"
 
 
 def test_the_inventory_plugin_lists_the_cluster(cluster: Cluster, tmp_path: Path) -> None:
@@ -60,7 +60,7 @@ def test_each_daemon_is_enabled_and_runs_in_its_sandbox(name: str, unit: str, us
     pid = host.check_output("systemctl show --property=MainPID --value %s", unit)
     assert host.check_output("stat -c %%U /proc/%s", pid) == user
     output = host.check_output("systemd-analyze security --no-pager %s", unit).splitlines()[-1]
-    assert float(output.split(":")[1].split()[0]) < EXPOSURE, output
+    assert float(output.split(":")[1].split()[0]) < MAX_EXPOSURE, output
     config = host.file("/opt/%s/current/%s" % (unit, CONFIGS[unit]))
     folder = host.file(host.check_output("readlink -f /opt/%s/current", unit))
     log = host.file("/var/log/%s/%s.log" % (unit, unit))

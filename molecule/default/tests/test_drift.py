@@ -22,16 +22,16 @@ def test_files_edited_by_hand_are_restored(
     follower = next(host for host in cluster.members if host != cluster.leader())
     before = processes()
     files = [("db3", CONFIG), (follower, UNIT), ("db1", ROTATION), ("db2", CONFIG)]
-    good = {place: _state(on(place[0]), place[1]) for place in files}
+    original = {place: _file_state(on(place[0]), place[1]) for place in files}
     on("db3").check_output("echo '[limiter]' >> %s", CONFIG)
     on(follower).check_output("sed -i s/RestartSec=1s/RestartSec=90s/ %s", UNIT)
     on("db1").check_output("rm %s", ROTATION)
     on("db2").check_output("chmod 0644 %s", CONFIG)
     operator.deploy()
-    assert {place: _state(on(place[0]), place[1]) for place in files} == good
+    assert {place: _file_state(on(place[0]), place[1]) for place in files} == original
     after = processes()
-    replaced = {place for place in before if before[place].pid != after[place].pid}
-    assert replaced == {("db3", "horaedb"), (follower, "horaemeta")}
+    restarted = {place for place in before if before[place].pid != after[place].pid}
+    assert restarted == {("db3", "horaedb"), (follower, "horaemeta")}
     assert operator.deploy().changed == 0
     assert processes() == after
 
@@ -54,5 +54,5 @@ def test_stopped_services_are_started(
     rows.assert_kept()
 
 
-def _state(host: Any, path: str) -> tuple[str, str]:
+def _file_state(host: Any, path: str) -> tuple[str, str]:
     return host.check_output("sha256sum %s", path), host.check_output("stat -Lc '%%a %%U %%G' %s", path)

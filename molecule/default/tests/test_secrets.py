@@ -20,7 +20,7 @@ def hosts(cluster: Cluster, on: Callable[[str], Any]) -> Iterable[Any]:
     return [on(name) for name in (*cluster.members, *cluster.nodes)]
 
 
-def test_the_canaries_are_where_they_belong(on: Callable[[str], Any]) -> None:
+def test_the_secrets_are_deployed(on: Callable[[str], Any]) -> None:
     """Confirms that the secrets are deployed. Otherwise the other tests would prove nothing."""
     assert CANARIES[0] in on("db1").file("/etc/horaedb/horaedb.toml").content_string
     for name, unit in (("db1", "horaedb"), ("meta1", "horaemeta")):
@@ -34,7 +34,7 @@ def test_other_users_cannot_read_secrets(hosts: Iterable[Any]) -> None:
     assert [leak for host in hosts for leak in canary.leaks_on(host)] == []
 
 
-def test_the_cluster_itself_holds_no_secret(cluster: Cluster) -> None:
+def test_etcd_contains_no_secret(cluster: Cluster) -> None:
     """Every snapshot would include a secret in the record, the journal or the operation lock."""
     assert canary.leaks_in_etcd(cluster.members["meta1"]) == []
 

@@ -13,7 +13,7 @@ from tests.support.rows import Rows
 
 
 @pytest.mark.parametrize(("host", "unit"), [("db3", "horaedb"), (None, "horaemeta"), ("db1", "horaedb-meta-proxy")])
-def test_a_killed_process_comes_back_by_itself(
+def test_a_killed_process_is_restarted_automatically(
     cluster: Cluster, rows: Rows, on: Callable[[str], Any], processes: Callable[[], Processes], host: str | None, unit: str
 ) -> None:
     """A unit must restart at once: after 10 s a static cluster forgets a data node's shards."""
@@ -29,4 +29,4 @@ def test_a_killed_process_comes_back_by_itself(
 
 def _not_restarted(old_pid: int, host: Any, unit: str) -> str | None:
     pid = int(host.check_output("systemctl show --property=MainPID --value %s", unit))
-    return "%s has not been started again" % unit if pid in (0, old_pid) else None
+    return "%s has not been restarted" % unit if pid in (0, old_pid) else None

@@ -13,9 +13,9 @@ from tests.support.machines import Machines
 from tests.support.operator import Operator
 from tests.support.rows import Rows, make, spread
 
-COPYING = {
-    "stopped, with nothing held": ["TASK [horaedb.cluster.horaedb : Keep its data"],
-    "serving again, with its copy half written": ["TASK [horaedb.cluster.horaedb : Write and verify the archive]"],
+BACKUP_KILL_POINTS = {
+    "after the node has stopped, before its data is held": ["TASK [horaedb.cluster.horaedb : Keep its data"],
+    "after the node has restarted, while the archive is written": ["TASK [horaedb.cluster.horaedb : Write and verify the archive]"],
 }
 
 
@@ -23,7 +23,7 @@ def lose_disk(node: Host) -> None:
     node.check_output("systemctl stop horaedb && rm -rf /var/lib/horaedb/*")
 
 
-def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
+def test_a_data_node_with_a_lost_disk_is_restored_from_its_backup(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
     """A damaged backup is refused, and a good one restores its rows."""
     view, rows, db1 = cluster.assert_whole(), Rows(cluster, "copied"), machines.on("db1")
     rows.write()
@@ -31,29 +31,29 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
     machines.on("db2").check_output("mkdir -p /srv/copies && mount -t tmpfs copies /srv/copies")
     unmount_script = "while systemctl is-active -q horaedb; do sleep 0.05; done; umount -l /srv/copies"
     machines.on("db2").check_output("nohup sh -c '%s' >/dev/null 2>&1 &" % unmount_script)
-    with load.phase("`backup_data.yml`, the share goes while the second data node is stopped"):
+    with load.phase("`backup_data.yml`, the backup directory is unmounted while the second data node is stopped"):
         failed = operator.run("backup_data", extra={"horaedb_data_backup_dir": "/srv/copies"})
     assert failed.rc != 0 and "/srv/copies is on the system disk" in " ".join(failed.output.split())
-    assert cluster.assert_whole() == view, "a data node that can't be copied stays away"
+    assert cluster.assert_whole() == view, "the data node didn't return to service after the failed backup"
     assert not db1.file("/var/lib/horaedb/.held-data").exists, "the held data still uses disk space"
     with load.phase("`backup_data.yml`, one data node, killed twice"):
-        operator.killed("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"}, at=COPYING)
+        operator.killed("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"}, at=BACKUP_KILL_POINTS)
         operator.done("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"})
     load.assert_kept()
     # A table that HoraeMeta lists but the backup lacks, in a shard with other tables.
     new_table = spread(cluster, "since")["db1"][0]
     assert not db1.file("/var/lib/horaedb/.held-data").exists
-    [copy] = db1.check_output("ls /srv/copies/*.sha256").split()
-    copy = copy[: -len(".sha256")]
-    restore: dict[str, Any] = {"extra": {"horaedb_data_restore_from": copy}}
+    [archive] = db1.check_output("ls /srv/copies/*.sha256").split()
+    archive = archive[: -len(".sha256")]
+    restore: dict[str, Any] = {"extra": {"horaedb_data_restore_from": archive}}
     operator.refused("restore_data", "--limit", "db1", expect=("db1 serves its shards", "nothing to restore"), **restore)
     lose_disk(db1)
-    db1.check_output("cp %s /srv/whole && truncate -s -1 %s" % (copy, copy))
-    operator.refused("restore_data", "--limit", "db1", expect=(copy, "is damaged"), **restore)
-    db1.check_output("mv /srv/whole %s" % copy)
-    other = {"horaedb_data_restore_from": copy.replace("-db1-", "-db2-")}
-    operator.refused("restore_data", "--limit", "db1", expect=("is a copy of db2",), extra=other)
-    operator.killed("restore_data", "--limit", "db1", at={"half restored": ["TASK [horaedb.cluster.horaedb : Restore its data]"]}, kill_after=0.5, **restore)
+    db1.check_output("cp %s /srv/whole && truncate -s -1 %s" % (archive, archive))
+    operator.refused("restore_data", "--limit", "db1", expect=(archive, "is damaged"), **restore)
+    db1.check_output("mv /srv/whole %s" % archive)
+    wrong_backup = {"horaedb_data_restore_from": archive.replace("-db1-", "-db2-")}
+    operator.refused("restore_data", "--limit", "db1", expect=("is a copy of db2",), extra=wrong_backup)
+    operator.killed("restore_data", "--limit", "db1", at={"while restoring": ["TASK [horaedb.cluster.horaedb : Restore its data]"]}, kill_after=0.5, **restore)
     restored = operator.done("restore_data", "--limit", "db1", **restore)
     assert re.search(r"Removed from HoraeMeta, [^:]*: [\w, ]*\b%s\b" % new_table, " ".join(restored.output.split()))
     assert cluster.assert_whole() == view
@@ -64,7 +64,7 @@ def test_a_data_node_that_lost_its_disk_gets_its_copy_back(operator: Operator, c
     assert operator.done("site").changed == 0
 
 
-def test_a_disk_without_a_copy_costs_its_own_tables_and_no_other(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
+def test_a_lost_disk_without_a_backup_affects_only_its_own_tables(operator: Operator, cluster: Cluster, load: Load, machines: Machines) -> None:
     """Tables are deleted only with consent, and the node accepts new tables afterwards."""
     view, rows, db2 = cluster.assert_whole(), Rows(cluster, "lost"), machines.on("db2")
     rows.write()
@@ -75,10 +75,10 @@ def test_a_disk_without_a_copy_costs_its_own_tables_and_no_other(operator: Opera
     lose_disk(db2)
     db2.check_output("ln -s wal /var/lib/horaedb/wal")
     operator.refused("replace_disk", "--limit", "db2", expect=("the data directory can't be read", "/var/lib/horaedb/wal"), **consent)
-    db2.check_output("rm -r /var/lib/horaedb")  # as with a new disk that is mounted further up
+    db2.check_output("rm -r /var/lib/horaedb")  # as with a new disk that is mounted on a parent directory
     operator.refused("replace_disk", "--limit", "db2", expect=(table, "-e horaedb_lost_disk=db2"))
-    forget = "TASK [horaedb.cluster.horaedb : Delete the metadata of lost tables"
-    operator.killed("replace_disk", "--limit", "db2", at={"with its tables forgotten": [forget, "changed: [db2]"]}, **consent)
+    delete_task = "TASK [horaedb.cluster.horaedb : Delete the metadata of lost tables"
+    operator.killed("replace_disk", "--limit", "db2", at={"after the lost tables were deleted": [delete_task, "changed: [db2]"]}, **consent)
     operator.done("replace_disk", "--limit", "db2", **consent)
     assert cluster.assert_whole() == view
     rows.lost("db2")

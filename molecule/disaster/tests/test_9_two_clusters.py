@@ -1,4 +1,4 @@
-"""An old quorum returns after a restore without it. This file runs last, because the cluster can't be repaired if it fails."""
+"""A majority of the old members returns after the cluster was restored without them. This file runs last, because the cluster can't be repaired if it fails."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def test_two_members_that_return_after_a_restore_are_refused(
     """Playbooks must not use the old quorum, which still has its disks and two of three votes, instead of the restored member."""
     view, dead_hosts = cluster.assert_whole(), ["meta1", "meta2"]
     survivors: dict[str, Any] = {"groups": {"horaemeta": ["meta3"]}}
-    with load.phase("`restore.yml` on one member, two hosts are dead and come back, and `replace_member.yml`"):
+    with load.phase("`restore.yml` on one member while two are down, then `replace_member.yml` after they return"):
         with machines.without_power(dead_hosts[0]), machines.without_power(dead_hosts[1]):
             operator.done("restore", extra={"horaemeta_restore_from": "meta3"}, **survivors)
             operator.done("site", **survivors)

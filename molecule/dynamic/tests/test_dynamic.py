@@ -22,9 +22,9 @@ from tests.support.services import process
 from tests.support.traffic import Refused, get, sql
 
 CHECK, OPERATION = "horaedb.cluster.storage_check", "horaedb.cluster.operation"
-MARK = "production/.horaedb-cluster-owner"
+MARKER_KEY = "production/.horaedb-cluster-owner"
 # The shards of a dead node are unavailable for 24.5 s. The rest is for a busy machine.
-FAILOVER = 60
+FAILOVER_TIMEOUT = 60
 
 
 @pytest.fixture(scope="class")
@@ -60,19 +60,19 @@ class TestRefused:
             ["[wal.connect] db1, db2, db3:", "%s:%d" % (storage.address, port), "connection refused", "boost_brokers"],
         )
 
-    def test_a_secret_that_is_wrong_on_one_node(self, operator: Operator, storage: Storage) -> None:
+    def test_a_wrong_secret_on_one_node(self, operator: Operator, storage: Storage) -> None:
         """Every node's storage is tested, and the output contains no secret, even at the highest verbosity."""
         bad_store = dict(storage.store, key_secret="canary-" + storage.secret)
         run = operator.run("-vvv", "--diff", hosts={"db2": {"horaedb_object_store": bad_store}})
         assert_refused(run, ["[store.secret] db2:", "horaedb_object_store.key_secret"])
         assert "canary-" not in run.output and storage.secret not in run.output
 
-    def test_what_belongs_to_another_cluster(self, operator: Operator, storage: Storage) -> None:
+    def test_storage_of_another_cluster(self, operator: Operator, storage: Storage) -> None:
         """Two clusters can't use the same names in one bucket or one Kafka."""
-        other = json.dumps({"cluster": "defaultCluster", "members": {"http://192.0.2.11:2380": "0123456789abcdef"}})
-        storage.s3.admin.put_object(Bucket=BUCKET, Key=MARK, Body=other.encode())
+        foreign_marker = json.dumps({"cluster": "defaultCluster", "members": {"http://192.0.2.11:2380": "0123456789abcdef"}})
+        storage.s3.admin.put_object(Bucket=BUCKET, Key=MARKER_KEY, Body=foreign_marker.encode())
         run = operator.run(horaedb_wal=kafka_table(storage.outsider.name))
-        storage.s3.admin.delete_object(Bucket=BUCKET, Key=MARK)
+        storage.s3.admin.delete_object(Bucket=BUCKET, Key=MARKER_KEY)
         assert_refused(
             run,
             ["[store.foreign] db1, db2, db3:", "http://192.0.2.11:2380", "horaedb_cluster_take_storage=horaedb/production"],
@@ -80,22 +80,22 @@ class TestRefused:
         )
 
 
-def test_it_deploys_and_marks_the_storage_and_shows_no_secret(
+def test_a_deployment_marks_the_storage_and_shows_no_secret(
     operator: Operator, storage: Storage, cluster: Cluster, hosts: dict[str, Any]
 ) -> None:
     run = operator.run("--diff")
     assert run.rc == 0, run.output
     cluster.assert_whole()
-    mark = json.loads(storage.s3.text(BUCKET, MARK))
-    assert list(mark["members"]) == ["http://%s:2380" % address for address in cluster.members.values()]
+    marker = json.loads(storage.s3.text(BUCKET, MARKER_KEY))
+    assert list(marker["members"]) == ["http://%s:2380" % address for address in cluster.members.values()]
     # The flush of the final test has reached the bucket.
-    assert [name for name in storage.s3.names(BUCKET) if name != MARK]
+    assert [name for name in storage.s3.names(BUCKET) if name != MARKER_KEY]
     assert storage.secret not in run.output
     for host in hosts.values():
         assert storage.secret not in host.check_output("journalctl --output=verbose --no-pager")
 
 
-def test_a_page_for_a_browser_has_the_state_of_the_cluster(operator: Operator, storage: Storage, cluster: Cluster, tmp_path: Path) -> None:
+def test_the_html_report_shows_the_cluster(operator: Operator, storage: Storage, cluster: Cluster, tmp_path: Path) -> None:
     """report.yml writes a complete page that other users can't read."""
     run = operator.run("--extra-vars", "horaedb_cluster_report_dir=%s" % tmp_path, path="playbooks/report.yml")
     assert run.rc == 0, run.output
@@ -105,7 +105,7 @@ def test_a_page_for_a_browser_has_the_state_of_the_cluster(operator: Operator, s
     assert [host for host in (*cluster.members, *cluster.nodes) if host not in text] == [] and storage.secret not in text
 
 
-def test_data_nodes_are_taken_out_one_at_a_time(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
+def test_a_downtime_of_two_data_nodes_is_refused(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
     """A shard must not return to a process that had it during another node's downtime. The refused run releases the lock."""
     before = {node: process(hosts[node], "horaedb") for node in cluster.nodes}
     refused = operator.run("--limit", "db1,db2", "--extra-vars", "horaedb_downtime_command=uptime", path="playbooks/downtime.yml")
@@ -115,19 +115,19 @@ def test_data_nodes_are_taken_out_one_at_a_time(operator: Operator, cluster: Clu
     assert second_run.rc == 0 and second_run.changed == 0, second_run.output
 
 
-def test_a_bundle_for_support_has_the_logs_and_no_secret(operator: Operator, storage: Storage, cluster: Cluster, tmp_path: Path) -> None:
+def test_the_support_bundle_has_the_logs_and_no_secret(operator: Operator, storage: Storage, cluster: Cluster, tmp_path: Path) -> None:
     run = operator.run("--extra-vars", "horaedb_cluster_support_dir=%s" % tmp_path, path="playbooks/support.yml")
     assert run.rc == 0, run.output
     [archive] = tmp_path.glob("defaultCluster-support.*.tar.gz")
-    with tarfile.open(archive) as packed:
-        contents = {Path(member.name).name: packed.extractfile(member).read().decode() for member in packed if member.isfile()}  # type: ignore[union-attr]
+    with tarfile.open(archive) as tar:
+        contents = {Path(member.name).name: tar.extractfile(member).read().decode() for member in tar if member.isfile()}
     assert set(contents) == {"status.json", *(host + ".txt" for host in (*cluster.members, *cluster.nodes))}
     assert all(storage.secret not in text for text in contents.values()) and storage.secret not in run.output
     assert "key_secret" in contents["db1.txt"] and "===== journalctl" in contents["db1.txt"]
     assert json.loads(contents["status.json"])["healthy"] is True
 
 
-def test_another_place_for_the_objects_is_refused(operator: Operator, storage: Storage, hosts: dict[str, Any]) -> None:
+def test_a_changed_object_store_prefix_is_refused(operator: Operator, storage: Storage, hosts: dict[str, Any]) -> None:
     """With a prefix that has none of their tables, data nodes would run, but without any rows."""
     before = {host: process(hosts[host], "horaedb") for host in hosts if host.startswith("db")}
     run = operator.run(horaedb_object_store=dict(storage.store, prefix="elsewhere"))
@@ -137,15 +137,15 @@ def test_another_place_for_the_objects_is_refused(operator: Operator, storage: S
 
 def test_a_second_run_changes_nothing_and_checks_each_node_once(operator: Operator, storage: Storage, cluster: Cluster) -> None:
     """The cluster recognizes its own marker, objects and topics."""
-    before = storage.s3.text(BUCKET, MARK)
+    before = storage.s3.text(BUCKET, MARKER_KEY)
     run = operator.run()
     assert (run.rc, run.changed) == (0, 0), run.output
     checks = Counter({host: count for (host, module), count in run.executions.items() if module == CHECK})
     assert checks == Counter(dict.fromkeys(cluster.nodes, 1))
-    assert storage.s3.text(BUCKET, MARK) == before
+    assert storage.s3.text(BUCKET, MARKER_KEY) == before
 
 
-BY_HAND = """
+FREEZE_PLAYBOOK = """
 - hosts: horaemeta
   gather_facts: false
   tasks:
@@ -154,24 +154,24 @@ BY_HAND = """
     - horaedb.cluster.cluster: {topology: "{{ checked.topology }}", name: metrics, node_count: 3, shard_total: 4}
     - horaedb.cluster.shard: {topology: "{{ checked.topology }}", frozen: true, shard: 0, others: 0}
 """
-GO_ON = BY_HAND[: BY_HAND.index("    - horaedb.cluster.cluster:")] + """
+UNFREEZE_PLAYBOOK = FREEZE_PLAYBOOK[: FREEZE_PLAYBOOK.index("    - horaedb.cluster.cluster:")] + """
     - horaedb.cluster.shard: {topology: "{{ checked.topology }}", frozen: false, shard: 0, others: -1}
 """
 
 
-def test_the_scheduler_is_frozen_and_a_second_cluster_is_made(operator: Operator, cluster: Cluster, tmp_path: Path) -> None:
+def test_modules_freeze_the_scheduler_and_create_a_second_cluster(operator: Operator, cluster: Cluster, tmp_path: Path) -> None:
     """The modules `shard` and `cluster` report only changes that HoraeMeta made, and don't repeat them."""
-    by_hand, unfreeze = tmp_path / "by_hand.yml", tmp_path / "go_on.yml"
-    by_hand.write_text(BY_HAND)
-    unfreeze.write_text(GO_ON)
+    freeze, unfreeze = tmp_path / "freeze.yml", tmp_path / "unfreeze.yml"
+    freeze.write_text(FREEZE_PLAYBOOK)
+    unfreeze.write_text(UNFREEZE_PLAYBOOK)
     api = "http://%s:8080" % next(iter(cluster.members.values()))
-    first_run = operator.run(path=str(by_hand))
+    first_run = operator.run(path=str(freeze))
     try:
         assert (first_run.rc, first_run.changed) == (0, 2), first_run.output
-        assert get(api + "/debug/clusters/defaultCluster/enableSchedule")["data"] is True  # type: ignore[index]
-        clusters = get(api + "/api/v1/clusters")["data"]  # type: ignore[index]
+        assert get(api + "/debug/clusters/defaultCluster/enableSchedule")["data"] is True
+        clusters = get(api + "/api/v1/clusters")["data"]
         assert [entry["ShardTotal"] for entry in clusters if entry["Name"] == "metrics"] == [4]
-        second_run = operator.run(path=str(by_hand))
+        second_run = operator.run(path=str(freeze))
         assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
     finally:
         # A frozen scheduler doesn't reassign shards, which would break later tests.
@@ -186,12 +186,12 @@ def test_temporary_shard_owners_are_restarted_before_the_next_downtime(operator:
     rows = Rows(cluster, "out")
     rows.write()
     first_run, second_run = (
-        operator.run("--limit", "db1", "--extra-vars", "horaedb_downtime_command=uptime", path="playbooks/downtime.yml") for _time in range(2)
+        operator.run("--limit", "db1", "--extra-vars", "horaedb_downtime_command=uptime", path="playbooks/downtime.yml") for _ in range(2)
     )
     assert first_run.rc == 0 and "db2, db3 gave shards to other data nodes" in " ".join(first_run.output.split()), first_run.output
     assert second_run.rc != 0 and "Run horaedb.cluster.site first" in " ".join(second_run.output.split()), second_run.output
     assert [node for node in cluster.nodes if process(hosts[node], "horaedb") != before[node]] == ["db1"]
-    runs = [operator.run() for _time in range(2)]
+    runs = [operator.run() for _ in range(2)]
     assert [(run.rc, bool(run.changed)) for run in runs] == [(0, True), (0, False)], runs[-1].output
     assert [node for node in cluster.nodes if process(hosts[node], "horaedb") == before[node]] == []
     rows.assert_kept()
@@ -199,20 +199,20 @@ def test_temporary_shard_owners_are_restarted_before_the_next_downtime(operator:
 
 def test_data_nodes_are_moved_one_at_a_time(operator: Operator, cluster: Cluster, hosts: dict[str, Any]) -> None:
     """A shard must not return to a process that had it before another node was moved, and a move loses no row."""
-    rows, other = Rows(cluster, "moved"), {"horaedb_user": "tsdb"}
+    rows, new_user = Rows(cluster, "moved"), {"horaedb_user": "tsdb"}
     rows.write()
-    refused = operator.run(hosts={"db1": other, "db2": other}, path="playbooks/move.yml")
+    refused = operator.run(hosts={"db1": new_user, "db2": new_user}, path="playbooks/move.yml")
     assert refused.rc != 0 and "the changes affect db1, db2" in " ".join(refused.output.split()), refused.output
-    moved = operator.run(hosts={"db1": other}, path="playbooks/move.yml")
+    moved = operator.run(hosts={"db1": new_user}, path="playbooks/move.yml")
     assert moved.rc == 0, moved.output
     assert hosts["db1"].file("/var/lib/horaedb").user == "tsdb"
     cluster.assert_whole()
     rows.assert_kept()
-    second_run = operator.run(hosts={"db1": other})
+    second_run = operator.run(hosts={"db1": new_user})
     assert second_run.rc == 0 and second_run.changed == 0, second_run.output
 
 
-def test_the_shards_of_a_dead_node_come_back_on_the_others(cluster: Cluster, machines: Machines) -> None:
+def test_the_shards_of_a_dead_node_fail_over(cluster: Cluster, machines: Machines) -> None:
     """This needs shared storage and enabled failover."""
     rows = Rows(cluster)
     rows.write()
@@ -220,11 +220,11 @@ def test_the_shards_of_a_dead_node_come_back_on_the_others(cluster: Cluster, mac
     assert lost
     machines.kill("db1", "horaedb")
     survivors = Cluster(cluster.members, {host: address for host, address in cluster.nodes.items() if host != "db1"})
-    until(lambda: missing(survivors, rows), FAILOVER)
+    until(lambda: missing_data(survivors, rows), FAILOVER_TIMEOUT)
     assert lost <= set(survivors.view())
 
 
-def missing(survivors: Cluster, rows: Rows) -> str | None:
+def missing_data(survivors: Cluster, rows: Rows) -> str | None:
     """Return the first shard or acknowledged row that the remaining nodes don't serve yet, or None."""
     try:
         view = survivors.view()
@@ -233,7 +233,7 @@ def missing(survivors: Cluster, rows: Rows) -> str | None:
         for host in survivors.nodes:
             for table in rows.owners.values():
                 values = sql(survivors.sql(host), "SELECT value FROM %s" % table)["rows"]
-                if len(values) != 5:  # type: ignore[arg-type]
+                if len(values) != 5:
                     return "%s has %s" % (table, values)
     except (Refused, KeyError) as refused:
         return str(refused)

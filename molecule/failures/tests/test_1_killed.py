@@ -120,7 +120,7 @@ def test_a_repair_killed_anywhere_is_resumed(killer: Killer, cluster: Cluster, k
     view = cluster.assert_whole()
     lost = {shard for shard, host in view.items() if host == "db1"}
     with machines.stopped(KEEPER, *cluster.members), machines.stopped("horaedb", "db1"):
-        until(lambda: "not forgotten" if lost & set(cluster.view()) else None, 25)
+        until(lambda: "the shards of db1 are still mapped" if lost & set(cluster.view()) else None, 25)
     killer.kill("repair")
     killer.assert_whole()
     assert keys.topology_type() == "static"

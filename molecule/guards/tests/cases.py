@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 
 from tests.support.site import Variables
 
-# The digest of no file.
-NO_FILE = "sha256:" + "0" * 64
+# A digest that matches no file.
+WRONG_DIGEST = "sha256:" + "0" * 64
 COUNT = "horaemeta_default_cluster_node_count"
 SHARDS = "horaemeta_default_cluster_shard_total"
 
@@ -43,7 +43,7 @@ STATIC = [
     (
         Case("inventory.variable", ["db2", "horaedb_http_port"], hosts={"db2": {"horeadb_http_port": 5441}}),
         Case("value.missing", ["meta1, meta2, meta3", "horaemeta_binary"], {"horaemeta_binary": None}),
-        Case("artifact.binary", ["db2", NO_FILE, "horaedb_checksum"], hosts={"db2": {"horaedb_checksum": NO_FILE}}),
+        Case("artifact.binary", ["db2", WRONG_DIGEST, "horaedb_checksum"], hosts={"db2": {"horaedb_checksum": WRONG_DIGEST}}),
         Case("count.static", ["meta1, meta2, meta3", COUNT], {COUNT: 2}),
         Case("settings.value", ["db3", "horaedb_settings.server.timeout"], hosts={"db3": {"horaedb_settings": {"server": {"timeout": 30}}}}),
     ),
@@ -124,8 +124,8 @@ NO_PACKAGE = Case(
 STALE_DATA = Case("data.members-empty", ["meta1, meta2, meta3", "db1", "docs/backup.md"])
 EMPTIED_MEMBER = Case("live.member-empty", ["meta3", "/var/lib/horaemeta/etcd", "horaemeta_replace=meta3"])
 SWAPPED_MEMBER = Case("live.member-identity", ["meta3", "/var/lib/horaemeta", "horaemeta_replace=meta3"])
-RESTORED_ALIVE = Case("run.restore", ["3 of 3"])
+RESTORE_WHILE_RUNNING = Case("run.restore", ["3 of 3"])
 RESTORED = Case("run.restored", ["meta1", "horaedb.cluster.repair"])
 DOWNTIME = Case("live.downtime", ["db2", "2026-11-24T10:00:00Z", "ann", "horaedb_downtime=end --limit db2"])
 BLOCKED = Case("connection.blocked", ["meta1", "8080", "from meta2, meta3, db1, db2, db3", "firewall-cmd"])
-TAKEN = Case("connection.port", ["db1", "5440"])
+PORT_IN_USE = Case("connection.port", ["db1", "5440"])

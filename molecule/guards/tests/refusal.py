@@ -11,7 +11,7 @@ from tests.support.playbook import Run
 from tests.support.site import Site
 
 
-def filled(text: str, site: Site) -> str:
+def fill_addresses(text: str, site: Site) -> str:
     """Replace {db1} and the like with the addresses of the hosts."""
     for host, address in site.addresses.items():
         text = text.replace("{%s}" % host, address)
@@ -20,7 +20,7 @@ def filled(text: str, site: Site) -> str:
 
 def run(site: Site, *cases: Case, options: Sequence[str] = ()) -> Run:
     """Run site.yml with the changes of all cases."""
-    everywhere, hosts = json.loads(filled(json.dumps(changes(cases)), site))
+    everywhere, hosts = json.loads(fill_addresses(json.dumps(changes(cases)), site))
     arguments = [argument for case in cases for argument in case.arguments]
     groups = {name: members for case in cases for name, members in case.groups.items()}
     return site.run(*options, *arguments, everywhere=everywhere, hosts=hosts, groups=groups, prefix=cases[0].prefix)
@@ -39,7 +39,7 @@ def names(cases: Sequence[Case]) -> str:
 
 def assert_named(result: Run, case: Case, site: Site) -> None:
     """Check that the message of the case's rule contains all expected words."""
-    assert_line(result, ["[%s]" % case.rule, *(filled(word, site) for word in case.expect)])
+    assert_line(result, ["[%s]" % case.rule, *(fill_addresses(word, site) for word in case.expect)])
 
 
 def assert_line(result: Run, words: Sequence[str]) -> None:

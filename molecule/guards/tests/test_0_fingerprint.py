@@ -6,7 +6,7 @@ from conftest import Hosts
 
 from tests.support import fingerprint
 
-TOUCHES = {
+CHANGES = {
     "echo new > /opt/new": "+ file /opt/new 644 root:root 4",
     "echo NEW > /etc/motd": "- digest",
     "touch -d 2020-01-01 /etc/issue": "- file /etc/issue",
@@ -22,12 +22,12 @@ TOUCHES = {
 }
 
 
-def test_every_touch_is_noticed(hosts: Hosts) -> None:
+def test_every_change_is_detected(hosts: Hosts) -> None:
     spare = {"spare": hosts["spare"]}
     before = fingerprint.take(spare)
-    for command in TOUCHES:
+    for command in CHANGES:
         hosts["spare"].check_output(command)
     differences = fingerprint.differences(before, fingerprint.take(spare))
     hosts["spare"].check_output("systemctl stop etcd haproxy")
-    for command, expected_text in TOUCHES.items():
+    for command, expected_text in CHANGES.items():
         assert any(expected_text in difference for difference in differences), (command, differences)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
-from cases import BLOCKED, FRESH, NO_PACKAGE, STALE_DATA, STATIC, TAKEN, UNREACHABLE, UNUSABLE_HOSTS, WARNED, Case
+from cases import BLOCKED, FRESH, NO_PACKAGE, PORT_IN_USE, STALE_DATA, STATIC, UNREACHABLE, UNUSABLE_HOSTS, WARNED, Case
 from conftest import Hosts
 from refusal import assert_line, assert_named, assert_refused, names, run
 
@@ -25,7 +25,7 @@ def untouched(hosts: Hosts) -> Iterator[None]:
 
 
 @pytest.mark.parametrize("cases", STATIC, ids=names)
-def test_an_inventory_that_cannot_work_is_refused(cases: Sequence[Case], site: Site) -> None:
+def test_an_invalid_inventory_is_refused(cases: Sequence[Case], site: Site) -> None:
     """The message names the value and the variable, and no module runs on a host."""
     result = run(site, *cases)
     assert_refused(result, cases, site)
@@ -33,7 +33,7 @@ def test_an_inventory_that_cannot_work_is_refused(cases: Sequence[Case], site: S
 
 
 @pytest.mark.parametrize("cases", UNUSABLE_HOSTS, ids=names)
-def test_a_host_that_cannot_be_deployed_to_is_refused(cases: Sequence[Case], site: Site) -> None:
+def test_an_unusable_host_is_refused(cases: Sequence[Case], site: Site) -> None:
     """A host without Python, root access or a recent systemd is detected before the deployment."""
     result = run(site, *cases)
     assert_refused(result, cases, site)
@@ -47,7 +47,7 @@ def test_conflicts_between_hosts_and_inventory_are_refused(cases: Sequence[Case]
     assert {module for _host, module in result.executions} == {"horaedb.cluster.operation"}
 
 
-def test_data_nodes_that_hold_data_under_empty_members_are_refused(site: Site, hosts: Hosts) -> None:
+def test_empty_members_are_refused_if_a_data_node_has_data(site: Site, hosts: Hosts) -> None:
     """A new, empty HoraeMeta must not be deployed over the data of an earlier cluster."""
     hosts["db1"].check_output("mkdir -p /var/lib/horaedb/store && echo rows > /var/lib/horaedb/store/1.sst")
     try:
@@ -57,7 +57,7 @@ def test_data_nodes_that_hold_data_under_empty_members_are_refused(site: Site, h
     assert_refused(result, [STALE_DATA], site)
 
 
-def test_a_host_that_cannot_be_reached_stops_the_run_for_all(site: Site, container_of: dict[str, str]) -> None:
+def test_an_unreachable_host_stops_the_whole_run(site: Site, container_of: dict[str, str]) -> None:
     network.cut(container_of["db3"])
     try:
         # Use a new connection: Ansible notices only after 15 s that an open one is dead.
@@ -77,11 +77,11 @@ def test_connections_are_tested_before_anything_is_installed(site: Site, hosts: 
             result = site.run("--forks", "5")
     finally:
         hosts["meta1"].check_output("iptables --delete INPUT --protocol tcp --dport 8080 ! --in-interface lo --jump DROP")
-    assert_refused(result, [BLOCKED, TAKEN], site)
+    assert_refused(result, [BLOCKED, PORT_IN_USE], site)
     assert {module for _host, module in result.executions} == {"horaedb.cluster.operation"}
 
 
-def test_a_package_that_cannot_be_installed_is_found_first(site: Site, hosts: Hosts) -> None:
+def test_an_unavailable_package_is_detected_early(site: Site, hosts: Hosts) -> None:
     """The missing package is detected before any module runs. The host has no package sources."""
     hosts["db3"].check_output("mv /etc/apt/sources.list /root")
     try:

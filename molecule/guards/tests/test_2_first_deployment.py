@@ -53,12 +53,12 @@ def test_network_faults_are_found_before_the_first_deployment(site: Site, hosts:
     assert second_run.changed == 0
 
 
-def test_a_member_on_a_half_written_directory_leaves_the_others_running(site: Site, hosts: Hosts) -> None:
+def test_a_member_with_corrupt_data_leaves_the_others_running(site: Site, hosts: Hosts) -> None:
     """A member that can't start is reported with the reason and disabled, and doesn't block the run."""
-    garbage = "/var/lib/horaemeta/etcd/member/snap"
+    snapshot_dir = "/var/lib/horaemeta/etcd/member/snap"
     # The files must belong to horaemeta, or they would be refused as another user's.
     hosts["meta3"].check_output(
-        "useradd --system horaemeta && mkdir -p %s && head -c 65536 /dev/urandom > %s/db && chown -R horaemeta: /var/lib/horaemeta", garbage, garbage
+        "useradd --system horaemeta && mkdir -p %s && head -c 65536 /dev/urandom > %s/db && chown -R horaemeta: /var/lib/horaemeta", snapshot_dir, snapshot_dir
     )
     try:
         result = site.run()
@@ -74,12 +74,12 @@ def test_a_member_on_a_half_written_directory_leaves_the_others_running(site: Si
     assert not hosts["meta3"].service("horaemeta").is_running
     assert not hosts["meta3"].service("horaemeta").is_enabled
     for member in ("meta1", "meta2"):
-        assert get("http://%s:2379/health" % site.addresses[member])["health"] == "true"  # type: ignore[index]
+        assert get("http://%s:2379/health" % site.addresses[member])["health"] == "true"
     for node in NODES:
         assert not hosts[node].file("/opt/horaedb").exists
 
 
-def test_a_port_in_use_is_named_with_its_holder(site: Site, hosts: Hosts) -> None:
+def test_a_port_in_use_is_reported_with_its_process(site: Site, hosts: Hosts) -> None:
     """The daemon isn't started, and running members aren't restarted."""
     before = {member: process(hosts[member], "horaemeta") for member in ("meta1", "meta2")}
     with port_in_use(hosts["meta3"], 2379) as pid:

@@ -41,7 +41,7 @@ def test_impossible_changes_are_refused(cases: Sequence[Case], site: Site) -> No
     assert Counter(result.executions.values()) == Counter([2]) and {module for _host, module in result.executions} == {"horaedb.cluster.operation"}
 
 
-def test_groups_of_other_names_are_the_same_cluster(site: Site) -> None:
+def test_renaming_the_groups_changes_nothing(site: Site) -> None:
     groups = {"horaemeta": [], "horaedb": [], "tsdb_meta": site.group("horaemeta"), "tsdb_data": site.group("horaedb")}
     result = site.run(everywhere={"horaemeta_group": "tsdb_meta", "horaedb_group": "tsdb_data"}, groups=groups)
     assert (result.rc, result.changed) == (0, 0)
@@ -51,8 +51,8 @@ def test_groups_of_other_names_are_the_same_cluster(site: Site) -> None:
 def test_site_does_not_end_a_planned_downtime(site: Site, cluster: Cluster) -> None:
     etcd = "http://%s:2379/v3/kv/" % next(iter(cluster.members.values()))
     key = {"key": base64.b64encode(b"/ansible/horaedb.cluster/defaultCluster/downtimes").decode()}
-    note = b'{"db2": {"since": "2026-11-24T10:00:00Z", "who": "ann"}}'
-    post(etcd + "put", {**key, "value": base64.b64encode(note).decode()})
+    downtime_record = b'{"db2": {"since": "2026-11-24T10:00:00Z", "who": "ann"}}'
+    post(etcd + "put", {**key, "value": base64.b64encode(downtime_record).decode()})
     try:
         result = run(site, DOWNTIME)
     finally:
@@ -71,7 +71,7 @@ def test_an_interrupted_restore_is_reported(site: Site, hosts: Hosts) -> None:
     assert_named(result, RESTORED, site)
 
 
-def test_a_new_binary_that_can_not_be_used_leaves_the_old_one(site: Site, binaries: Path) -> None:
+def test_an_unusable_binary_does_not_replace_the_old_one(site: Site, binaries: Path) -> None:
     result = site.run(everywhere={"horaedb_binary": str(binaries / "badglibc" / "horaedb-server")})
     assert result.rc != 0
     assert_line(result, ["GLIBC_2.35", "newer system"])

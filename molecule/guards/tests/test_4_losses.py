@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cases import EMPTIED_MEMBER, RESTORED_ALIVE, SWAPPED_MEMBER
+from cases import EMPTIED_MEMBER, RESTORE_WHILE_RUNNING, SWAPPED_MEMBER
 from conftest import Hosts
 from refusal import assert_line, assert_refused
 from testinfra.host import Host
@@ -14,7 +14,7 @@ from tests.support.site import Site
 
 
 def processes(hosts: Hosts, unit: str, names: object) -> dict[str, Process]:
-    return {name: process(hosts[name], unit) for name in names}  # type: ignore[attr-defined]
+    return {name: process(hosts[name], unit) for name in names}
 
 
 def test_a_full_disk_stops_an_update_without_restarts(site: Site, hosts: Hosts, cluster: Cluster, machines: Machines) -> None:
@@ -54,10 +54,10 @@ def test_a_member_only_starts_with_its_own_data(site: Site, hosts: Hosts, cluste
 
 def test_a_running_cluster_is_not_restored(site: Site) -> None:
     """A restore would undo the changes since the snapshot."""
-    assert_refused(site.run("--extra-vars", "horaemeta_restore_from=meta1", path="playbooks/restore.yml"), [RESTORED_ALIVE], site)
+    assert_refused(site.run("--extra-vars", "horaemeta_restore_from=meta1", path="playbooks/restore.yml"), [RESTORE_WHILE_RUNNING], site)
 
 
-def test_a_part_of_a_cluster_is_not_removed(site: Site, hosts: Hosts, cluster: Cluster) -> None:
+def test_destroying_part_of_a_cluster_is_refused(site: Site, hosts: Hosts, cluster: Cluster) -> None:
     """--limit must not remove a data node, which has the only copy of its tables."""
     before = processes(hosts, "horaedb", cluster.nodes), processes(hosts, "horaemeta", cluster.members)
     for limit, remaining_hosts in (("db1", "db2, db3, meta1, meta2, meta3"), ("horaemeta", "db1, db2, db3")):

@@ -27,7 +27,7 @@ CHANGE = {
     "meta_proxy_limit_nofile": 32768,
 }
 # Longer than the 10 s after which HoraeMeta forgets a node, shorter than the 30 s of its shard locks.
-AWAY = 14
+START_DELAY = 14
 
 
 def kill_at_every_task(inventory: Path, variables: Mapping[str, object], play: str) -> Iterator[str]:
@@ -37,7 +37,7 @@ def kill_at_every_task(inventory: Path, variables: Mapping[str, object], play: s
     return kills.at_every_task(start, play)
 
 
-class Power:
+class PowerFailures:
     """Simulates a power failure of all hosts and the controller in every second run, by killing the modules on the hosts too."""
 
     def __init__(self, inventory: Path, on: Callable[[str], Any], hosts: Sequence[str]) -> None:
@@ -45,24 +45,24 @@ class Power:
         self._on = on
         self._hosts = hosts
         self._runs = 0
-        self.cut_short = 0
+        self.killed_modules = 0
 
     def start(self, kill_at: Callable[[str], bool], kill_after: float) -> playbook.Run:
         self._runs += 1
         if self._runs % 2 == 0:
             return playbook.run("site.yml", self._inventory, kill_at=kill_at, kill_after=kill_after)
-        run = playbook.run("site.yml", self._inventory, kill_at=lambda line: kill_at(line) and self._at_work(line))
-        self.cut_short += sum(self._everywhere("pkill -KILL "))
+        run = playbook.run("site.yml", self._inventory, kill_at=lambda line: kill_at(line) and self._wait_for_module(line))
+        self.killed_modules += sum(self._run_on_all_hosts("pkill -KILL "))
         return run
 
-    def _at_work(self, line: str) -> bool:
+    def _wait_for_module(self, line: str) -> bool:
         """Wait until a module is running on a host, if the task takes long there."""
         if any(name in line for name in kills.LONG_TASKS):
             with contextlib.suppress(AssertionError):
-                until(lambda: None if any(self._everywhere("pgrep ")) else "no module is at work", 10, 0.05)
+                until(lambda: None if any(self._run_on_all_hosts("pgrep ")) else "no module is running", 10, 0.05)
         return True
 
-    def _everywhere(self, command: str) -> list[bool]:
+    def _run_on_all_hosts(self, command: str) -> list[bool]:
         with ThreadPoolExecutor(len(self._hosts)) as pool:
             return list(pool.map(lambda host: self._on(host).run(command + kills.MODULES).rc == 0, self._hosts))
 
@@ -79,11 +79,11 @@ def assert_complete(inventory: Path, cluster: Cluster, on: Callable[[str], Any],
 def test_a_deployment_killed_at_every_task_is_completed_by_the_next_run(inventory: Path, on: Callable[[str], Any]) -> None:
     """Remains of a killed run (a partial generation, a lock, a unit without a process) neither stop the next run nor count as complete."""
     cluster = Cluster.of(inventory)
-    power = Power(inventory, on, [*cluster.members, *cluster.nodes])
-    killed = list(kills.at_every_task(power.start))
-    print("%d modules cut short; killed at:\n%s" % (power.cut_short, "\n".join(killed)))
+    power_failures = PowerFailures(inventory, on, [*cluster.members, *cluster.nodes])
+    killed = list(kills.at_every_task(power_failures.start))
+    print("%d modules killed; runs killed at:\n%s" % (power_failures.killed_modules, "\n".join(killed)))
     assert len(killed) >= 8, killed
-    assert power.cut_short >= 3, "hardly a module was at work when its host was to fail"
+    assert power_failures.killed_modules >= 3, "too few modules were running during the simulated power failures"
     assert_complete(inventory, cluster, on, {})
 
 
@@ -92,7 +92,7 @@ def rows(inventory: Path) -> Rows:
     return Rows(Cluster.of(inventory))
 
 
-def test_a_roll_killed_at_every_task_loses_nothing(inventory: Path, cluster: Cluster, on: Callable[[str], Any], rows: Rows) -> None:
+def test_a_rolling_restart_killed_at_every_task_loses_nothing(inventory: Path, cluster: Cluster, on: Callable[[str], Any], rows: Rows) -> None:
     """Another run completes the rolling restart, leaves no old process and loses no shard."""
     rows.write()
     before = cluster.assert_whole()
@@ -123,7 +123,7 @@ def test_a_slow_restart_stays_protected_when_its_controller_dies(
     before = cluster.assert_whole()
     old = process(on("db1"), "horaedb")
     change = {**CHANGE, "horaedb_settings": {"logger": {"level": "warn"}}}
-    with slow_start(on("db1"), "horaedb", AWAY):
+    with slow_start(on("db1"), "horaedb", START_DELAY):
 
         def after_the_stop(line: str) -> bool:
             if ": Restart the data node]" not in line:
@@ -138,6 +138,6 @@ def test_a_slow_restart_stays_protected_when_its_controller_dies(
     stopped = next(event.at for event in events(on("db1"), "horaedb", old.started) if event.what == "Stopped")
     # systemd logs "Started" for the old process a moment after its start.
     started = next(event.at for event in events(on("db1"), "horaedb", stopped) if event.what == "Started")
-    assert started - stopped > AWAY and started > died, "the start was not slow, or over before the controller died"
+    assert started - stopped > START_DELAY and started > died, "the start was not delayed, or it finished before the controller died"
     assert cluster.assert_whole() == before
     rows.assert_kept()

@@ -22,7 +22,7 @@ from tests.support.playbook import Run
 RESTART = "TASK [horaedb.cluster.horaedb : Restart the data node]"
 
 
-def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
+def test_the_lock_of_another_controller_blocks_runs_until_it_is_broken(operator: Operator, keys: Keys, running: Callable[[], Processes]) -> None:
     """Other controllers respect the lock, and only its own ID breaks it."""
     before = running()
     keys.put_lock(FOREIGN, 300)
@@ -37,19 +37,19 @@ def test_a_lock_of_another_controller_holds_until_it_is_broken(operator: Operato
     assert running() == before
 
 
-@pytest.mark.parametrize("ended_by", ["Ctrl-C", "a host that is gone", "a closed terminal"])
-def test_no_ended_run_blocks_the_next_run(
+@pytest.mark.parametrize("ended_by", ["Ctrl-C", "an unreachable host", "a closed terminal"])
+def test_an_aborted_run_does_not_block_the_next_run(
     operator: Operator, cluster: Cluster, keys: Keys, machines: Machines, ended_by: str
 ) -> None:
     """The lock and the journal's active entry end with their run, although fail.yml can't run in these cases.
     A second playbook is refused during a run, and the refusal names the lock's owner.
     """
-    host, ids = machines.on("db1"), []
-    second: list[Run] = []
+    host, lock_ids = machines.on("db1"), []
+    concurrent_runs: list[Run] = []
 
-    def end() -> None:
+    def end_run() -> None:
         lock = keys.lock()
-        ids.append(lock["id"])
+        lock_ids.append(lock["id"])
         if ended_by == "Ctrl-C":
             os.killpg(os.getpgid(lock["pid"]), signal.SIGINT)
         elif ended_by == "a closed terminal":
@@ -57,18 +57,18 @@ def test_no_ended_run_blocks_the_next_run(
         else:
             host.run("systemctl stop ssh; pkill sshd")
 
-    def interfere() -> None:
+    def start_concurrent_run() -> None:
         lock = keys.lock()
         expect = (getpass.getuser(), socket.gethostname(), "restart", lock["since"], lock["id"])
-        second.append(operator.refused("downtime", "--limit", "db3", extra={"horaedb_downtime": "begin"}, expect=expect))
+        concurrent_runs.append(operator.refused("downtime", "--limit", "db3", extra={"horaedb_downtime": "begin"}, expect=expect))
 
-    restart, reached = ("restart", "--limit", "db1"), once(RESTART, do=end)
+    restart, reached = ("restart", "--limit", "db1"), once(RESTART, do=end_run)
 
     def watch(line: str) -> bool:
         # Python sometimes misses the signal. Like an operator, send it again if the run continues.
-        if ids and ended_by == "Ctrl-C" and "TASK [" in line:
+        if lock_ids and ended_by == "Ctrl-C" and "TASK [" in line:
             with contextlib.suppress(ProcessLookupError):
-                end()
+                end_run()
         return reached(line)
 
     try:
@@ -76,11 +76,11 @@ def test_no_ended_run_blocks_the_next_run(
         ended_run = operator.run(*restart, watch=watch)
     finally:
         host.check_output("systemctl start ssh")
-    assert ids and ended_run.rc != 0, ended_run.output
-    operator.done(*restart, watch=once(RESTART, do=interfere) if ended_by == "Ctrl-C" else None)
-    assert len(second) == (ended_by == "Ctrl-C"), "the run ended too early"
+    assert lock_ids and ended_run.rc != 0, ended_run.output
+    operator.done(*restart, watch=once(RESTART, do=start_concurrent_run) if ended_by == "Ctrl-C" else None)
+    assert len(concurrent_runs) == (ended_by == "Ctrl-C"), "the run ended too early"
     assert keys.lock() is None and keys.downtimes() == {}
-    assert [entry["result"] for entry in keys.journal() if entry["operation"]["id"] == ids[0]][0] in ("failed", "interrupted")
+    assert [entry["result"] for entry in keys.journal() if entry["operation"]["id"] == lock_ids[0]][0] in ("failed", "interrupted")
     cluster.assert_whole()
 
 

@@ -18,22 +18,22 @@ from tests.support.traffic import Refused
 BEGIN = {"horaedb_downtime": "begin"}
 END = {"horaedb_downtime": "end"}
 VERIFICATION = "PLAY [Test the cluster"
-GATE = "Take the data node out of service"
+STOP_TASK = "Take the data node out of service"
 # A container is back within seconds of its reboot; Ansible needs some time to notice. A real host takes minutes.
 LONGEST_REBOOT = 40.0
 
 
-def test_a_node_is_away_for_longer_than_horaemeta_waits(
+def test_a_node_keeps_its_shards_during_a_long_downtime(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines, running: Callable[[], Processes], away: float
 ) -> None:
     """The leadership moves after the stop, no second node can be stopped, and the end waits for the shards."""
     view, before = cluster.assert_whole(), running()
     # The keepers would hide a step that the playbook omits.
-    with load.phase("`downtime.yml`, db1 away for %g s" % away), machines.stopped(KEEPER, *cluster.members):
+    with load.phase("`downtime.yml`, db1 down for %g s" % away), machines.stopped(KEEPER, *cluster.members):
         operator.done("downtime", "--limit", "db1", extra=BEGIN)
         began = time.monotonic()
         assert not machines.runs("db1", "horaedb")
-        assert not machines.on("db1").service("horaedb").is_enabled, "a boot would start it, on whatever disk is there by then"
+        assert not machines.on("db1").service("horaedb").is_enabled, "a reboot during the downtime would start HoraeDB, possibly on the wrong disk"
         assert set(keys.downtimes()) == {"db1"}
         # These commands must be refused. Their duration counts as part of the node's downtime.
         operator.refused("downtime", "--limit", "db2", extra=BEGIN, expect=("db1", "downtime"))
@@ -64,8 +64,8 @@ def test_a_node_waits_for_a_missing_member_and_survives_a_dead_controller(
     view, state_file = cluster.assert_whole(), "/root/seen-by-the-command"
     command = {"horaedb_downtime_command": "systemctl is-active horaedb > %s || :" % state_file}
     with machines.stopped("horaemeta", "meta2"):
-        killed_run = operator.run("downtime", "--limit", "db2", extra=command, watch=lambda line: GATE in line, kill_after=8)
-        assert killed_run.rc == -signal.SIGKILL and GATE in killed_run.output.splitlines()[-1]
+        killed_run = operator.run("downtime", "--limit", "db2", extra=command, watch=lambda line: STOP_TASK in line, kill_after=8)
+        assert killed_run.rc == -signal.SIGKILL and STOP_TASK in killed_run.output.splitlines()[-1]
         assert machines.runs("db2", "horaedb")
     assert keys.lock() is not None and keys.downtimes() == {}
     until(cluster.problem, 30)
@@ -79,7 +79,7 @@ def test_a_node_waits_for_a_missing_member_and_survives_a_dead_controller(
 def test_a_node_returns_despite_other_failures(operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
     """A downtime can be ended although a second node has failed, because every playbook that could repair it waits for the end."""
     view = cluster.assert_whole()
-    with load.phase("`downtime.yml` with another node dead at its end, then `site.yml`"):
+    with load.phase("`downtime.yml` ends while another node is down, then `site.yml`"):
         operator.done("downtime", "--limit", "db1", extra=BEGIN)
         with machines.killed("db2", "horaedb"):
             until(lambda: keys.differs(view), 15)
@@ -91,19 +91,19 @@ def test_a_node_returns_despite_other_failures(operator: Operator, cluster: Clus
     assert cluster.assert_whole() == view
 
 
-def test_shards_that_were_forgotten_meanwhile_are_put_back_at_the_end(
+def test_ending_a_downtime_restores_forgotten_shards(
     operator: Operator, cluster: Cluster, load: Load, keys: Keys, machines: Machines
 ) -> None:
     """The end of a downtime must not wait for a repair, because the repair waits for the end."""
     view = cluster.assert_whole()
-    with load.phase("`downtime.yml`, and the node's shards are forgotten meanwhile"), machines.stopped(KEEPER, *cluster.members):
+    with load.phase("`downtime.yml` while HoraeMeta forgets the node's shards"), machines.stopped(KEEPER, *cluster.members):
         operator.done("downtime", "--limit", "db1", extra=BEGIN)
         # The node is started by mistake, sends heartbeats, and fails again without protection.
         machines.on("db1").check_output("systemctl start horaedb")
         until(lambda: no_shards(cluster, "db1"), 30)
         machines.kill("db1", "horaedb")
         try:
-            until(lambda: "not forgotten" if {shard for shard, host in view.items() if host == "db1"} & set(keys.view()) else None, 25)
+            until(lambda: "the shards of db1 are still mapped" if {shard for shard, host in view.items() if host == "db1"} & set(keys.view()) else None, 25)
         finally:
             machines.on("db1").check_output("rm -r /run/systemd/system/horaedb.service.d && systemctl daemon-reload")
         operator.done("downtime", "--limit", "db1", extra=END)

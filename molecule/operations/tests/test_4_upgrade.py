@@ -1,4 +1,4 @@
-"""upgrade.yml: another version, a broken one, and back again."""
+"""upgrade.yml: a new version, a refused downgrade, and the rollback of a broken version."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.support.operator import Operator, Processes
 from tests.support.services import assert_in_turn, restarts
 
 # Three times the duration of a successful start, so that a failing one doesn't take the whole 60 s.
-PATIENCE = {"horaedb_ready_timeout": 15}
+SHORT_TIMEOUT = {"horaedb_ready_timeout": 15}
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class Release:
 
 
 @pytest.fixture(scope="module")
-def given() -> Release:
+def original() -> Release:
     return Release(programs.given())
 
 
@@ -52,31 +52,31 @@ def third(tmp_path_factory: pytest.TempPathFactory) -> Release:
 
 
 @pytest.fixture
-def crashes(tmp_path: Path) -> str:
+def crashing_binary(tmp_path: Path) -> str:
     """The path of a data node binary that crashes."""
     return str(programs.broken(tmp_path, "crash")[programs.DB])
 
 
-def assert_run(on: Callable[[str], Any], hosts: Iterable[str], daemon: str, release: Release) -> None:
+def assert_runs_release(on: Callable[[str], Any], hosts: Iterable[str], daemon: str, release: Release) -> None:
     """Check that the hosts run exactly the binaries of this release."""
     expected_digest = programs.digest(release.programs[daemon + "-server"])
     digests = {host: programs.running(on(host), daemon) for host in hosts}
     assert digests == dict.fromkeys(digests, expected_digest)
 
 
-def replaced(before: Processes, after: Processes, units: Iterable[str] = ("horaemeta", "horaedb")) -> set[str]:
+def restarted_hosts(before: Processes, after: Processes, units: Iterable[str] = ("horaemeta", "horaedb")) -> set[str]:
     return {host for host, unit in before if unit in units and before[host, unit].pid != after[host, unit].pid}
 
 
-def test_another_version_reaches_every_host(
-    operator: Operator, cluster: Cluster, load: Load, keys: Keys, on: Callable[[str], Any], given: Release, second: Release
+def test_a_new_version_reaches_every_host(
+    operator: Operator, cluster: Cluster, load: Load, keys: Keys, on: Callable[[str], Any], original: Release, second: Release
 ) -> None:
     """The new binaries are started one host at a time, and the journal has the old and the new version."""
     view, began = cluster.assert_whole(), time.monotonic()
     with load.phase("`upgrade.yml`, all six hosts") as phase:
         operator.done("upgrade", **second.variables)
-    assert_run(on, cluster.members, "horaemeta", second)
-    assert_run(on, cluster.nodes, "horaedb", second)
+    assert_runs_release(on, cluster.members, "horaemeta", second)
+    assert_runs_release(on, cluster.nodes, "horaedb", second)
     if not hangs.CHANCE:
         assert_in_turn([*restarts(on, cluster.members, "horaemeta", began), *restarts(on, cluster.nodes, "horaedb", began)])
     assert cluster.assert_whole() == view
@@ -84,17 +84,17 @@ def test_another_version_reaches_every_host(
     phase.assert_moved(1, FAILED_READS_AT_A_MOVE)
     entry = keys.journal()[-1]
     assert entry["result"] == "ok" and entry["operation"]["what"].startswith("upgrade")
-    assert given.number != second.number
-    assert all(given.number in entry["before"][host]["horaedb"]["version"] for host in cluster.nodes), entry
+    assert original.number != second.number
+    assert all(original.number in entry["before"][host]["horaedb"]["version"] for host in cluster.nodes), entry
     assert all(second.number in entry["after"][host]["horaedb"]["version"] for host in cluster.nodes), entry
 
 
 def test_a_downgrade_needs_consent(
-    operator: Operator, running: Callable[[], Processes], given: Release, second: Release
+    operator: Operator, running: Callable[[], Processes], original: Release, second: Release
 ) -> None:
     """A wrong path in the inventory must not downgrade the cluster."""
     before = running()
-    operator.refused("upgrade", expect=(given.number, second.number, "horaedb_cluster_allow_downgrade"), **given.variables)
+    operator.refused("upgrade", expect=(original.number, second.number, "horaedb_cluster_allow_downgrade"), **original.variables)
     assert running() == before
 
 
@@ -107,28 +107,28 @@ def test_a_crashing_binary_is_rolled_back_and_stops_the_upgrade(
     running: Callable[[], Processes],
     second: Release,
     third: Release,
-    crashes: str,
+    crashing_binary: str,
 ) -> None:
-    """The failed host gets its daemon back, no second host gets the broken binary, and the next run continues from there."""
+    """The failed host is rolled back, no second host gets the broken binary, and the next run continues from there."""
     view, before = cluster.assert_whole(), running()
-    with load.phase("`upgrade.yml` to a data node that crashes, put back"):
+    with load.phase("`upgrade.yml` to a HoraeDB that crashes, with rollback"):
         operator.refused(
             "upgrade",
             expect=("simulated crash of this build",),
-            extra=PATIENCE,
+            extra=SHORT_TIMEOUT,
             horaemeta_binary=third.variables["horaemeta_binary"],
-            horaedb_binary=crashes,
+            horaedb_binary=crashing_binary,
         )
-    assert_run(on, cluster.members, "horaemeta", third)
-    assert_run(on, cluster.nodes, "horaedb", second)
+    assert_runs_release(on, cluster.members, "horaemeta", third)
+    assert_runs_release(on, cluster.nodes, "horaedb", second)
     first = next(iter(cluster.nodes))
     after = running()
-    assert replaced(before, after, ["horaedb"]) == {first}
+    assert restarted_hosts(before, after, ["horaedb"]) == {first}
     assert after[first, "horaedb"].generation == before[first, "horaedb"].generation
     assert cluster.assert_whole() == view
     assert keys.journal()[-1]["result"] == "failed"
     with load.phase("`upgrade.yml` again, to a working version"):
         operator.done("upgrade", **third.variables)
-    assert_run(on, cluster.nodes, "horaedb", third)
-    assert hangs.CHANCE or replaced(after, running(), ["horaemeta"]) == set(), "the members had the new version already"
+    assert_runs_release(on, cluster.nodes, "horaedb", third)
+    assert hangs.CHANCE or restarted_hosts(after, running(), ["horaemeta"]) == set(), "members were restarted although they already had the new version"
     assert cluster.assert_whole() == view

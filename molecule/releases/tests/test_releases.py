@@ -28,7 +28,7 @@ INPUTS = {
 PLAYBOOKS = {"0.4.0": ("site.yml", "playbooks/restart.yml", "playbooks/backup.yml"), "0.5.0": ("playbooks/restart.yml", "playbooks/backup.yml", "site.yml")}
 
 
-def test_clusters_of_earlier_releases_are_operated_as_they_are(inventory: Path, tmp_path: Path) -> None:
+def test_clusters_of_earlier_releases_can_be_operated(inventory: Path, tmp_path: Path) -> None:
     """The variables, inputs and files on the hosts of each earlier release are still supported."""
     with ThreadPoolExecutor() as pool:
         for release in [pool.submit(operate, version, inventory, tmp_path / version) for version in releases.COMMITS]:
@@ -37,9 +37,9 @@ def test_clusters_of_earlier_releases_are_operated_as_they_are(inventory: Path, 
 
 def operate(version: str, inventory: Path, folder: Path) -> None:
     releases.extract(version, folder)
-    in_inventory, inputs = INPUTS[version]
+    inventory_vars, inputs = INPUTS[version]
     hosts = folder / "hosts.json"
-    hosts.write_text(json.dumps({"all": {"vars": {**VARIABLES, **in_inventory}, "children": groups("release-" + version.replace(".", "-"), inventory)}}))
+    hosts.write_text(json.dumps({"all": {"vars": {**VARIABLES, **inventory_vars}, "children": groups("release-" + version.replace(".", "-"), inventory)}}))
     deployed = playbook.run("site.yml", hosts, variables=inputs, cwd=folder, environment={"ANSIBLE_CONFIG": str(folder / "ansible.cfg")})
     assert deployed.rc == 0, deployed.output
     cluster = Cluster.of(hosts)

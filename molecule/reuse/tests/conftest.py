@@ -18,32 +18,32 @@ from tests.support.playbook import ROOT
 
 PLAYBOOKS = {
     "check.yml": """
-- name: Check a cluster with one of the stores
+- name: Check a cluster with one data node
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Judge it without touching it
+    - name: Check the topology
       horaedb.cluster.topology_check:
         members: "{{ groups['tsdb_meta'] }}"
         nodes: "{{ groups['tsdb_data'][:1] }}"
         live: false
-      register: judged
-    - name: Keep what it computed
+      register: checked
+    - name: Save the topology
       ansible.builtin.copy:
-        content: "{{ judged.topology | to_json }}"
+        content: "{{ checked.topology | to_json }}"
         dest: "{{ playbook_dir }}/topology.json"
         mode: "0600"
 """,
     "deploy.yml": """
-- name: Keepers
+- name: Deploy the members
   hosts: tsdb_meta
   vars_files: [tsdb.yml]
   roles:
     - horaedb.cluster.horaemeta
     - horaedb.cluster.shard_keeper
 
-- name: Stores
+- name: Deploy the data nodes
   hosts: tsdb_data
   vars_files: [tsdb.yml]
   roles:
@@ -51,12 +51,12 @@ PLAYBOOKS = {
     - horaedb.cluster.horaedb
 """,
     "role.yml": """
-- name: One role alone
+- name: Run a single role
   hosts: "{{ 'tsdb_meta' if role == 'horaemeta' else 'tsdb_data' }}"
   gather_facts: false
   vars_files: [tsdb.yml]
   tasks:
-    - name: Pull it in
+    - name: Include the role
       ansible.builtin.include_role:
         name: "horaedb.cluster.{{ role }}"
 """,

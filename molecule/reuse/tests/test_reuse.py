@@ -21,16 +21,16 @@ DAEMONS = {**dict.fromkeys(KEEPERS, ("horaemeta", "horaedb-shard-keeper")), **di
 
 
 @pytest.fixture(scope="module")
-def theirs(repository: Any) -> Cluster:
+def user_cluster(repository: Any) -> Cluster:
     return Cluster.of(repository.folder / "hosts.json", "tsdb_meta", "tsdb_data")
 
 
-def test_the_archive_holds_what_operators_use_and_nothing_else(repository: Any) -> None:
+def test_the_archive_contains_only_files_for_operators(repository: Any) -> None:
     """build_ignore in galaxy.yml excludes every folder for developers, and none that operators need."""
     with tarfile.open(repository.archive) as archive:
         members = archive.getmembers()
-    tops = {member.name.split("/")[0] for member in members}
-    assert tops <= {
+    top_level_names = {member.name.split("/")[0] for member in members}
+    assert top_level_names <= {
         "CHANGELOG.rst",
         "CODE_OF_CONDUCT.md",
         "CONTRIBUTING.md",
@@ -53,18 +53,18 @@ def test_the_archive_holds_what_operators_use_and_nothing_else(repository: Any) 
         "roles",
         "site.yml",
     }
-    assert {"playbooks", "plugins", "roles", "meta", "docs"} <= tops
+    assert {"playbooks", "plugins", "roles", "meta", "docs"} <= top_level_names
     assert [member.name for member in members if member.issym() or member.islnk() or "__pycache__" in member.name] == []
     assert "inventories/lab" not in {member.name for member in members}
 
 
-def test_the_guard_is_a_module_for_their_own_playbooks(repository: Any, theirs: Cluster) -> None:
+def test_topology_check_works_in_a_custom_playbook(repository: Any, user_cluster: Cluster) -> None:
     """topology_check uses the given hosts instead of our group names, and needs no connection to them."""
     run = repository.run("check.yml", {"horaemeta_default_cluster_node_count": 1})
     assert run.rc == 0, run.output
     topology = json.loads((repository.folder / "topology.json").read_text())
-    assert [member["address"] for member in topology["members"]] == list(theirs.members.values())
-    assert [node["address"] for node in topology["nodes"]] == [theirs.nodes["store1"]]
+    assert [member["address"] for member in topology["members"]] == list(user_cluster.members.values())
+    assert [node["address"] for node in topology["nodes"]] == [user_cluster.nodes["store1"]]
     refused = repository.run("check.yml", {"horaemeta_default_cluster_node_count": 5})
     assert refused.rc != 0, refused.output
     assert "count.static" in refused.output
@@ -88,7 +88,7 @@ def test_refused_runs_have_changed_nothing(on: Callable[[str], Any], fresh: fing
     assert fingerprint.differences(fresh, fingerprint.take({host: on(host) for host in DAEMONS})) == []
 
 
-def test_their_playbook_deploys_within_the_budget(repository: Any, theirs: Cluster) -> None:
+def test_a_custom_playbook_deploys_within_the_budget(repository: Any, user_cluster: Cluster) -> None:
     """The roles need neither site.yml, our ansible.cfg nor our group names, and run at most three modules per host and daemon."""
     run = repository.run("deploy.yml")
     assert run.rc == 0, run.output
@@ -98,27 +98,27 @@ def test_their_playbook_deploys_within_the_budget(repository: Any, theirs: Clust
     others = {module for _host, module in run.executions} - {"horaedb.cluster.daemon"}
     assert others <= {"ansible.legacy.setup", "horaedb.cluster.cluster_info"}, run.executions
     # The roles alone don't wait until the cluster is healthy.
-    until(theirs.problem, 30)
-    rows = Rows(theirs)
+    until(user_cluster.problem, 30)
+    rows = Rows(user_cluster)
     rows.write()
     rows.assert_kept()
 
 
-def test_their_playbook_again_changes_nothing(repository: Any) -> None:
+def test_a_second_run_of_the_custom_playbook_changes_nothing(repository: Any) -> None:
     run = repository.run("deploy.yml")
     assert (run.rc, run.changed) == (0, 0), run.output
 
 
-def test_site_from_the_installed_collection_finds_nothing_to_do(repository: Any, theirs: Cluster, on: Callable[[str], Any]) -> None:
+def test_site_from_the_installed_collection_finds_nothing_to_do(repository: Any, user_cluster: Cluster, on: Callable[[str], Any]) -> None:
     """site.yml runs by its collection name, and deploys the same cluster as the roles alone."""
     before = {(host, name): process(on(host), name) for host, names in DAEMONS.items() for name in names}
     with pytest.raises(KeyError):
-        theirs.record()
+        user_cluster.record()
     site = ("horaedb.cluster.site", None, "--inventory", "our_groups.json", "--extra-vars", "@tsdb.yml")
     run = repository.run(*site)
     assert run.rc == 0, run.output
-    assert run.changed == 1, "only the record is new:\n" + run.output
+    assert run.changed == 1, "expected one change, the new record:\n" + run.output
     assert {key: process(on(key[0]), key[1]) for key in before} == before
-    theirs.assert_whole()
+    user_cluster.assert_whole()
     second_run = repository.run(*site)
     assert (second_run.rc, second_run.changed) == (0, 0), second_run.output

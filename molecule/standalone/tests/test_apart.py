@@ -19,7 +19,7 @@ from tests.support.services import events, process, slow_start
 from tests.support.traffic import Refused
 
 # Longer than the 10 s after which HoraeMeta forgets a node, shorter than the 30 s of its shard locks.
-AWAY = 14
+START_DELAY = 14
 
 
 @pytest.fixture(scope="module")
@@ -35,7 +35,7 @@ def rows(pair: Cluster) -> Rows:
 def test_check_mode_on_fresh_hosts_changes_nothing(apart: Path, hosts: dict[str, Any], fresh: fingerprint.Fingerprint) -> None:
     run = playbook.run("site.yml", apart, "--check", "--diff")
     assert run.rc == 0, run.output
-    assert run.changed, "check mode foresees no change on fresh hosts:\n" + run.output
+    assert run.changed, "check mode predicts no change on fresh hosts:\n" + run.output
     assert fingerprint.differences(fresh, fingerprint.take(hosts)) == []
 
 
@@ -66,23 +66,23 @@ def test_a_second_run_changes_nothing(apart: Path) -> None:
     assert run.on("meta") == 2, run.executions
 
 
-def test_a_rolled_data_node_keeps_its_shards_however_long_its_start_takes(
+def test_a_restarted_data_node_keeps_its_shards_despite_a_slow_start(
     apart: Path, pair: Cluster, rows: Rows, on: Callable[[str], Any]
 ) -> None:
     """The only member is restarted after the data node's stop, and the node isn't stopped within 30 s of its start."""
     rows.write()
     before = pair.assert_whole()
     old = {"data": process(on("data"), "horaedb"), "meta": process(on("meta"), "horaemeta")}
-    with slow_start(on("data"), "horaedb", AWAY):
+    with slow_start(on("data"), "horaedb", START_DELAY):
         run = playbook.run("site.yml", apart, variables={"horaedb_settings": {"logger": {"level": "debug"}}})
     assert run.rc == 0, run.output
     new = {"data": process(on("data"), "horaedb"), "meta": process(on("meta"), "horaemeta")}
     assert new["data"].generation != old["data"].generation
     assert old["meta"].generation == new["meta"].generation
-    assert old["meta"].pid != new["meta"].pid, "the member that knew the node was not restarted"
+    assert old["meta"].pid != new["meta"].pid, "the member was not restarted after the data node had stopped"
     [stopped] = [event.at for event in events(on("data"), "horaedb", old["data"].started) if event.what == "Stopping"]
-    assert new["data"].started - stopped > AWAY, "the start was not slow, so this proves nothing"
-    assert stopped - old["data"].started >= 30, "a process that takes back its shard locks twice within 30 s may panic"
+    assert new["data"].started - stopped > START_DELAY, "the start was not slow, so this proves nothing"
+    assert stopped - old["data"].started >= 30, "the data node was stopped within 30 s of its start, which can make HoraeDB panic"
     assert pair.assert_whole() == before
     rows.assert_kept()
 
@@ -92,10 +92,11 @@ def test_without_the_procedure_the_shards_would_have_been_lost(pair: Cluster, on
     pair.assert_whole()
     on("meta").check_output("systemctl stop horaedb-shard-keeper")
     on("data").check_output("systemctl stop horaedb")
-    until(lambda: None if _read(pair.view) == {} else "HoraeMeta still knows the node's shards", 20)
+    until(lambda: None if _read(pair.view) == {} else "the node's shards are still mapped", 20)
     on("data").check_output("systemctl start horaedb")
     until(lambda: None if _read(lambda: pair.ready("data")) == set() else "the data node doesn't answer", 20)
-    # Four heartbeats and a tick of the scheduler, any of which could have restored the shards.
+    # The shards must stay lost, so there is no condition to wait for. 8 s have to pass: four heartbeats and a tick of the scheduler,
+    # any of which could restore the shards.
     deadline = time.monotonic() + 8
     while time.monotonic() < deadline:
         assert pair.view() == {}

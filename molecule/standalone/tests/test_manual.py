@@ -1,4 +1,4 @@
-"""The commands of the docs that an operator runs on a host, or against one."""
+"""The commands in the docs that an operator runs on a host or sends to a daemon."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ ON_HOSTS = [block for block in manual.blocks("sh") if re.match(r"curl (?!.*https
 
 
 @pytest.mark.parametrize("block", ON_HOSTS, ids=str)
-def test_a_command_succeeds(block: manual.Block, cluster: Cluster, on: Callable[[str], Any]) -> None:
+def test_a_documented_command_succeeds(block: manual.Block, cluster: Cluster, on: Callable[[str], Any]) -> None:
     """The URLs, statements and options in the docs are correct."""
     assert on("one").check_output("sh -ec %s", block.at(cluster.nodes["one"]).replace("curl ", "curl --silent --show-error --fail "))
     cluster.assert_whole()

@@ -16,9 +16,9 @@ from tests.support.playbook import ROOT
 
 
 @pytest.mark.parametrize(("host", "daemon"), [("one", "horaedb"), ("one", "horaemeta"), ("data", "horaedb"), ("meta", "horaemeta")])
-def test_only_root_and_the_service_can_read_it_on_the_host(on: Callable[[str], Any], host: str, daemon: str) -> None:
+def test_only_root_and_the_daemon_can_read_secrets(on: Callable[[str], Any], host: str, daemon: str) -> None:
     """Covers files, process arguments, the journal and the environments of processes."""
-    assert any(path.startswith("/opt/%s/" % daemon) for path in canary.holders(on(host))), "nothing was planted, so this proves nothing"
+    assert any(path.startswith("/opt/%s/" % daemon) for path in canary.holders(on(host))), "no secret was deployed, so this proves nothing"
     assert canary.leaks_on(on(host)) == []
 
 
@@ -31,7 +31,7 @@ def test_a_diff_shows_neither_the_old_secret_nor_the_new_one(inventory: Path, on
     assert canary.leaks_on(on("one")) == []
 
 
-def test_neither_the_cluster_nor_the_controller_keeps_one(cluster: Cluster) -> None:
+def test_neither_the_cluster_nor_the_controller_stores_a_secret(cluster: Cluster) -> None:
     """The record, the journal and the figures of a test run contain no secret."""
     assert canary.leaks_in_etcd(cluster.members["one"]) == []
     assert canary.leaks_below(ROOT / "build" / "figures") == []

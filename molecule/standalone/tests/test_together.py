@@ -23,7 +23,7 @@ DAEMONS = ("horaemeta", "horaedb")
 CHANGE = {"horaemeta_settings": {"log": {"level": "debug"}}, "horaedb_settings": {"logger": {"level": "debug"}}}
 
 
-def test_no_proxy_stands_between_one_node_and_one_member(on: Callable[[str], Any]) -> None:
+def test_a_single_member_needs_no_proxy(on: Callable[[str], Any]) -> None:
     assert not on("one").service("horaedb-meta-proxy").is_running
     assert not on("one").file("/opt/horaedb-meta-proxy").exists
 
@@ -40,7 +40,7 @@ def test_adopt_reads_the_running_daemons(inventory: Path, on: Callable[[str], An
     assert fingerprint.differences(before, fingerprint.take(hosts, fingerprint.CHANGING_PATHS)) == []
 
 
-def test_both_daemons_are_rolled_on_one_host(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
+def test_both_daemons_are_restarted_on_one_host(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
     """Both processes get the new configuration, the member starts before the node, and no shard or row is lost."""
     rows = Rows(cluster)
     rows.write()
@@ -87,7 +87,7 @@ def test_the_keeper_restarts_a_hung_single_member(inventory: Path, cluster: Clus
     view = cluster.assert_whole()
     with Reader(rows.readers()) as reader, hangs.met("one"):
         machines.crash("one", "horaemeta")
-        # The restarted member is elected once its old leader key has expired. It then hangs, is restarted, and goes through the same again.
+        # The restarted member is elected once its old leader key has expired. It then hangs, is restarted, and waits for the key to expire again.
         until(hangs.uncured, 60)
         until(cluster.problem, 45)
     print("outages: %s" % reader.outages("one"))
