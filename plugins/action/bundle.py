@@ -34,7 +34,6 @@ class ActionModule(ActionBase):
     """Runs in check mode too, but doesn't write the archive."""
 
     _requires_connection = False
-    _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)

@@ -19,9 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document im
 class ActionModule(ActionBase):
     """Only reads, so check mode makes no difference."""
 
-    _requires_connection = True
     _supports_async = True
-    _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)

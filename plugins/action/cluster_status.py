@@ -28,9 +28,6 @@ SHOWN = 10
 class ActionModule(ActionBase):
     """Only reads, so check mode makes no difference."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}

@@ -20,9 +20,6 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import outp
 class ActionModule(ActionBase):
     """Runs one shell command on the host and nothing else. Only reads, so check mode makes no difference."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(

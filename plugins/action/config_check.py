@@ -18,8 +18,6 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.adopt.config_file 
 class ActionModule(ActionBase):
     """Runs at most one module on the host, which reads the file."""
 
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(

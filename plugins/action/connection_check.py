@@ -20,9 +20,6 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.output impo
 class ActionModule(ActionBase):
     """Uses a command instead of a module, which would need six more ssh commands per host with Ansible's default settings."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(

@@ -57,8 +57,6 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: Optional[str] = None, task_vars: Optional[Dict[str, Any]] = None) -> Dict[str, Any]:
         end_with_the_run()
-        self._supports_check_mode = True
-        self._supports_async = False
         result: Dict[str, Any] = super().run(tmp, task_vars)
         try:
             result.update(self._transaction(daemon_options(self._task.args), task_vars or {}))

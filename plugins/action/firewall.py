@@ -17,8 +17,6 @@ MODULE = "horaedb.cluster.firewall"
 
 
 class ActionModule(ActionBase):
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         options = dict(self._task.args)

@@ -45,9 +45,6 @@ def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool, acces
 class ActionModule(ActionBase):
     """Runs one shell command on the host and nothing else. Only reads, so check mode makes no difference."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}

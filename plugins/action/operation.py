@@ -20,8 +20,6 @@ Module = Callable[..., dict[str, Any]]
 
 
 class ActionModule(ActionBase):
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
@@ -29,12 +27,12 @@ class ActionModule(ActionBase):
         options = dict(self._task.args)
         if options.get("state") != "begun":
             return dict(result, **continue_operation(module, module, options))
-        take_over = options.pop("take_over", None) or self._broken_lock(variables)
+        take_over = options.pop("take_over", None) or self._lock_to_break(variables)
         lock_result = acquire_lock(module, options, [take_over] if isinstance(take_over, str) else take_over)
         # Before a cluster exists, the lock is a file on this host.
         return dict(result, **lock_result, host=self._task.delegate_to or variables["inventory_hostname"])
 
-    def _broken_lock(self, variables: Mapping[str, Any]) -> list[str]:
+    def _lock_to_break(self, variables: Mapping[str, Any]) -> list[str]:
         """Return the ID of the lock that the operator wants to take over."""
         value = with_current_names(variables).get("horaedb_cluster_break_lock")
         return [str(self._templar.template(value))] if value else []

@@ -35,8 +35,6 @@ NO_CLUSTER = Topology("", "static", 0, 0, "", "", 0, (), ())
 
 
 class ActionModule(ActionBase):
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         end_with_the_run()
         variables = task_vars or {}

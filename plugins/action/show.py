@@ -20,7 +20,6 @@ class ActionModule(ActionBase):
     """Runs on the controller only, also in check mode."""
 
     _requires_connection = False
-    _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)

@@ -19,8 +19,6 @@ MODULE = "horaedb.cluster.storage_check"
 
 
 class ActionModule(ActionBase):
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
@@ -35,11 +33,12 @@ class ActionModule(ActionBase):
                 "timeout": {"type": "float", "default": 5.0},
             }
         )
+        reader, host = Variables(self._task, variables, self._loader), variables["inventory_hostname"]
         try:
             if args["object_store"] is None and args["wal"] is None:
-                args.update(self._tables(variables))
+                args.update(self._tables(reader, host))
             if args["environment"] is None:
-                args["environment"] = self._environment(variables)
+                args["environment"] = self._environment(reader, host)
         except (AnsibleError, ValueError) as error:
             return dict(result, failed=True, msg=str(error))
         # Without this setting, Ansible logs every option including secrets to the host's journal. no_log of AnsibleModule doesn't prevent it.
@@ -51,19 +50,17 @@ class ActionModule(ActionBase):
             result["storage"]["offset"] = round(host_time - time.time(), 1)
         return result
 
-    def _tables(self, variables: dict[str, Any]) -> dict[str, Any]:
+    def _tables(self, reader: Variables, host: str) -> dict[str, Any]:
         """Return the tables as in the configuration file, with horaedb_settings merged over the two variables."""
-        host = variables["inventory_hostname"]
-        values = Variables(self._task, variables, self._loader).of_nodes([host])
+        values = reader.of_nodes([host])
         host_values = values[host]
         topology = build({}, values).topology
         settings = (host_values["horaedb_settings"], host_values["horaedb_object_store"], host_values["horaedb_wal"])
         analytic = horaedb_config(topology, host, *settings).get("analytic") or {}
         return {"object_store": (analytic.get("storage") or {}).get("object_store") or {}, "wal": analytic.get("wal") or {}}
 
-    def _environment(self, variables: dict[str, Any]) -> dict[str, str]:
-        host = variables["inventory_hostname"]
-        environment = Variables(self._task, variables, self._loader).of(host, {"horaedb_environment": {}})["horaedb_environment"] or {}
+    def _environment(self, reader: Variables, host: str) -> dict[str, str]:
+        environment = reader.of(host, {"horaedb_environment": {}})["horaedb_environment"] or {}
         if not isinstance(environment, dict):
             raise AnsibleError("horaedb_environment of host %s isn't a dictionary. Write one variable a line, such as HTTPS_PROXY: http://proxy:3128." % host)
         return environment

@@ -35,8 +35,6 @@ UNREAD = {"lives": False, "leader": None, "hung": [], "down": [], "silent_nodes"
 class ActionModule(ActionBase):
     """Runs the static rules on the controller, and reads the running cluster from the host of the task in one execution."""
 
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
@@ -81,7 +79,7 @@ class ActionModule(ActionBase):
             problems = [] if args["acquired_lock"] else self._input_findings(reader, member_variables, node_variables, model, check_all)
             # A repair installs nothing, so a pending or failed upgrade must not prevent it.
             if args["deploy"] and not args["acquired_lock"] and not args["repair"]:
-                problems += self._uninstallable(reader, members, nodes, states)
+                problems += self._artifact_findings(reader, members, nodes, states)
         except AnsibleError as error:
             self._release_lock(args["acquired_lock"], variables)
             return dict(result, failed=True, msg=str(error))
@@ -98,7 +96,7 @@ class ActionModule(ActionBase):
             result["configurations"] = shown_configurations(model.topology, member_variables, node_variables)
         if errors(findings) or not args["live"]:
             self._release_lock(args["acquired_lock"], variables)
-            return self._answer(dict(UNREAD, **result), model, findings)
+            return self._with_findings(dict(UNREAD, **result), model, findings)
         if args["operation"] and not args["acquired_lock"]:
             args["acquired_lock"] = self._acquire_lock(model, variables)
         info = args["acquired_lock"] or self._read_cluster(model, variables)
@@ -116,7 +114,7 @@ class ActionModule(ActionBase):
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
         result.update(verdict.returned, operation=info.get("operation"), **cluster_check.facts(model.topology, observation, reader.play_hosts))
-        return self._answer(result, model, findings, verdict.unseen, info.get("warnings", ()))
+        return self._with_findings(result, model, findings, verdict.unseen, info.get("warnings", ()))
 
     def _check_access(
         self, reader: Variables, model: ClusterModel, states: Mapping[str, HostState], observation: Observation, args: Mapping[str, Any], is_limited: bool
@@ -154,7 +152,7 @@ class ActionModule(ActionBase):
             findings += assignment_rules.wrong_assignment(model.topology, str(assignment))
         return findings + inventory_rules.problems(names, reader.groups, {role: reader.group(role) for role in ("horaemeta", "horaedb")})
 
-    def _uninstallable(self, reader: Variables, members: list[str], nodes: list[str], states: Mapping[str, HostState]) -> list[Finding]:
+    def _artifact_findings(self, reader: Variables, members: list[str], nodes: list[str], states: Mapping[str, HostState]) -> list[Finding]:
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import artifact_rules
 
         return artifact_rules.problems(reader, members, nodes, self._find_needle, states)
@@ -191,7 +189,7 @@ class ActionModule(ActionBase):
             options["request_timeout"] = 0.3
         self._execute_module(module_name="horaedb.cluster.operation", module_args=options, task_vars=variables)
 
-    def _answer(
+    def _with_findings(
         self, result: dict[str, Any], model: ClusterModel, findings: list[Finding], unseen: Sequence[Finding] = (), messages: Sequence[str] = ()
     ) -> dict[str, Any]:
         findings = model.explained(merged(findings))
