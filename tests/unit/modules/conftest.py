@@ -1,28 +1,30 @@
-"""Fixtures that run a module as Ansible does: options in, one JSON document out."""
+"""Fixtures for the tests of the modules."""
 
 from __future__ import annotations
 
-import json
-
 import pytest
-from ansible.module_utils.testing import patch_module_args
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import operation_lock
 
 from tests.unit.helpers.etcd_server import etcd
+from tests.unit.modules.module_calls import call_module
 
 
 @pytest.fixture
 def run_module(capsys):
     def execute(module, topology, check=False, **options):
         options.setdefault("request_timeout", 5)
-        arguments = {"topology": topology if isinstance(topology, dict) else topology.to_dict(), "_ansible_check_mode": check, **options}
-        with patch_module_args(arguments), pytest.raises(SystemExit) as exit_info:
-            module.main()
-        result = json.loads(capsys.readouterr().out)
-        assert bool(result.get("failed")) == bool(exit_info.value.code)
-        return result
+        return call_module(capsys, module, check, topology=topology if isinstance(topology, dict) else topology.to_dict(), **options)
 
     return execute
+
+
+@pytest.fixture
+def warnings(monkeypatch):
+    """The warnings of the modules. They are missing in the result if another test has imported Ansible's controller code."""
+    texts = []
+    monkeypatch.setattr(AnsibleModule, "warn", lambda _module, text: texts.append(text))
+    return texts
 
 
 @pytest.fixture

@@ -2,8 +2,21 @@
 
 from __future__ import annotations
 
+import json
+
+import pytest
+from ansible.module_utils.testing import patch_module_args
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal import Operation
 from ansible_collections.horaedb.cluster.plugins.modules import cluster_ready
+
+
+def call_module(capsys, module, check=False, **options):
+    """Run a module as Ansible does: options in, one JSON document out."""
+    with patch_module_args({"_ansible_check_mode": check, **options}), pytest.raises(SystemExit) as exit_info:
+        module.main()
+    result = json.loads(capsys.readouterr().out)
+    assert bool(result.get("failed")) == bool(exit_info.value.code)
+    return result
 
 
 def run_ready(run_module, world, **options):

@@ -44,10 +44,7 @@ def test_ready_in_check_mode_writes_nothing(run_module, world):
     assert not [call for call in world.calls if call.path in ("/sql", "/debug/flush_memtable")]
 
 
-def test_ready_in_check_mode_passes_on_fresh_hosts(run_module, world, monkeypatch):
-    # Warnings aren't read from the result: if another test has imported a controller class, Ansible shows them as the controller does.
-    warnings = []
-    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
+def test_ready_in_check_mode_passes_on_fresh_hosts(run_module, world, warnings):
     topology = world.topology
     world.stop()
     result = run_module(cluster_ready, topology, check=True, timeout=1, interval=0.05, record=True, prove=True)
@@ -57,10 +54,8 @@ def test_ready_in_check_mode_passes_on_fresh_hosts(run_module, world, monkeypatc
     assert run_module(cluster_ready, topology, timeout=0.1, interval=0.05)["failed"]
 
 
-def test_a_former_shard_owner_is_reported_until_it_is_restarted(run_module, make_world, monkeypatch):
+def test_a_former_shard_owner_is_reported_until_it_is_restarted(run_module, make_world, warnings):
     """The next run must still be able to see that the data node needs a restart."""
-    warnings = []
-    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     world = make_world(topology_type="dynamic")
     assert run_ready(run_module, world, record=True)["record_written"]
     world.nodes["db2"].shards[0] = world.nodes["db1"].shards.pop(0)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.horaedb.cluster.plugins.modules import cluster_info, cluster_ready, node_downtime
+from ansible_collections.horaedb.cluster.plugins.modules import cluster_info, node_downtime
 
 from tests.unit.modules.module_calls import run_ready
 
@@ -24,10 +24,8 @@ def test_a_downtime_is_recorded_shown_and_ended(run_module, etcd_world):
     assert "they are on db1, db2, db3" in run_module(node_downtime, topology, state="begun", host="meta1")["msg"]
 
 
-def test_ending_a_downtime_marks_the_other_nodes_for_a_restart(run_module, make_world, monkeypatch):
+def test_ending_a_downtime_marks_the_other_nodes_for_a_restart(run_module, make_world, warnings):
     """They had the shards of the node during its downtime."""
-    warnings = []
-    monkeypatch.setattr(cluster_ready.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     world = make_world(topology_type="dynamic")
     others = [node.host for node in world.topology.nodes if node.host != "db1"]
     run_module(node_downtime, world.topology, state="begun", host="db1")

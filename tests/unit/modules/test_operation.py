@@ -29,9 +29,7 @@ def test_beginning_an_operation_returns_an_observation_and_locks_out_other_runs(
     assert lost["failed"] and "taken over by site.yml by bob" in lost["msg"]
 
 
-def test_check_mode_takes_no_lock_and_warns_of_a_held_lock(run_module, etcd_world, monkeypatch):
-    warnings = []
-    monkeypatch.setattr(operation.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
+def test_check_mode_takes_no_lock_and_warns_of_a_held_lock(run_module, etcd_world, warnings):
     run_module(operation, etcd_world.topology, check=True, state="begun", operation=BOB)
     assert warnings == []
     run_module(operation, etcd_world.topology, state="begun", operation=ANN)

@@ -3,22 +3,16 @@
 from __future__ import annotations
 
 import json
-import pathlib
 import platform
-from collections.abc import Callable
-from typing import Any
 
 import pytest
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.horaedb.cluster.plugins.modules import storage_check
 
-from tests.support.brokers import Broker
-from tests.support.objects import Keys, Objects
-from tests.unit.action.playbook_runner import Play, Run, hosts
+from tests.unit.action.playbook_runner import TWO_HOSTS, Play, hosts
 from tests.unit.helpers.storage_servers import refused
+from tests.unit.modules.module_calls import call_module
 
 OWNER_MARK = {"cluster": "defaultCluster", "members": {"http://192.0.2.11:2380": "m"}}
-# All findings are reported together, and never as a traceback.
 UNRESOLVABLE_STORE = {
     "type": "S3",
     "endpoint": "http://no-such-name.invalid",
@@ -31,12 +25,9 @@ UNRESOLVABLE_STORE = {
 
 
 @pytest.fixture
-def run_check(capsys: pytest.CaptureFixture[str]) -> Callable[..., dict[str, Any]]:
-    def execute(check: bool = False, **options: Any) -> dict[str, Any]:
-        with patch_module_args({"_ansible_check_mode": check, "timeout": 10, **options}), pytest.raises(SystemExit) as exit_info:
-            storage_check.main()
-        result: dict[str, Any] = json.loads(capsys.readouterr().out)
-        assert bool(result.get("failed")) == bool(exit_info.value.code)
+def run_check(capsys):
+    def execute(check=False, timeout=10, **options):
+        result = call_module(capsys, storage_check, check, timeout=timeout, **options)
         # With -vvv the ssh plugin prints the host's response, and Ansible's default invocation would contain every option.
         assert result.pop("invocation") == {}
         return result
@@ -45,7 +36,7 @@ def run_check(capsys: pytest.CaptureFixture[str]) -> Callable[..., dict[str, Any
 
 
 class TestModule:
-    def test_working_storage_is_reported_without_findings(self, run_check: Any, s3: Objects, keys: Keys, broker: Broker) -> None:
+    def test_working_storage_is_reported_without_findings(self, run_check, s3, keys, broker):
         broker.topics = ["wal_data_3"]
         wal = {"type": "Kafka", "kafka": {"client": {"boost_brokers": [broker.name]}}}
         result = run_check(object_store=s3.table(keys, "horaedb", prefix="module"), wal=wal)
@@ -60,7 +51,7 @@ class TestModule:
             "findings": [],
         }
 
-    def test_store_and_wal_findings_are_reported_together_and_fail_only_with_refuse(self, run_check: Any) -> None:
+    def test_store_and_wal_findings_are_reported_together_and_fail_only_with_refuse(self, run_check):
         options = {"object_store": UNRESOLVABLE_STORE, "wal": {"type": "Kafka"}}
         result = run_check(**options)
         hostname = platform.node()
@@ -70,30 +61,27 @@ class TestModule:
         assert "canary" not in json.dumps([result, report])
 
     @pytest.mark.parametrize("kind", ["Local", "RocksDB"])
-    def test_local_storage_gets_only_the_directory_checks(self, run_check: Any, tmp_path: pathlib.Path, kind: str) -> None:
+    def test_local_storage_gets_only_the_directory_checks(self, run_check, tmp_path, kind):
         (tmp_path / "file").touch()
         result = run_check(object_store={"type": "Local", "data_dir": str(tmp_path)}, wal={"type": kind, "data_dir": str(tmp_path / "file")})
         assert "[disk.folder]" in result["msg"] and "horaedb_wal.data_dir" in result["msg"]
         assert (result["storage"]["store"], result["storage"]["wal"]) == ("", "")
 
-    def test_warnings_do_not_fail_the_module(self, run_check: Any, s3: Objects, keys: Keys, broker: Broker, monkeypatch: pytest.MonkeyPatch) -> None:
-        warnings: list[str] = []
-        # Ansible emits warnings differently if its controller code is loaded in the same process.
-        monkeypatch.setattr(storage_check.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
+    def test_warnings_do_not_fail_the_module(self, run_check, s3, keys, broker, warnings):
         wal = {"type": "Kafka", "kafka": {"client": {"boost_brokers": ["127.0.0.1:1", broker.name]}}}
         assert not run_check(object_store=s3.table(keys, "horaedb"), wal=wal).get("failed")
         assert [text for text in warnings if text.startswith("[wal.connect] %s: " % platform.node())] == warnings != []
 
-    def test_check_mode_only_reads(self, run_check: Any, s3: Objects) -> None:
+    def test_check_mode_only_reads(self, run_check, s3):
         """The user has only read permissions, so a write would cause a finding."""
         table = s3.table(s3.user("checker", "s3:ListBucket", "s3:GetObject"), "horaedb")
         assert run_check(check=True, object_store=table)["storage"]["findings"] == []
         assert "[store.denied]" in run_check(object_store=table)["msg"]
 
-    def test_a_timeout_of_zero_is_refused(self, run_check: Any) -> None:
+    def test_a_timeout_of_zero_is_refused(self, run_check):
         assert "timeout has to be more than 0" in run_check(timeout=0)["msg"]
 
-    def test_the_owner_mark_is_written_and_shown_in_the_diff(self, run_check: Any, s3: Objects, keys: Keys) -> None:
+    def test_the_owner_mark_is_written_and_shown_in_the_diff(self, run_check, s3, keys):
         s3.bucket("marked")
         table = s3.table(keys, "marked")
         predicted = run_check(check=True, object_store=table, claim=OWNER_MARK)
@@ -102,27 +90,25 @@ class TestModule:
         assert result["changed"] and result["diff"] == predicted["diff"]
         assert json.loads(s3.text("marked", "production/.horaedb-cluster-owner")) == OWNER_MARK == json.loads(result["diff"]["after"])
 
-    def test_an_unwritable_owner_mark_gets_a_clear_error(self, run_check: Any) -> None:
-        assert (
-            "the name of the object store http://no-such-name.invalid can't be resolved" in run_check(object_store=UNRESOLVABLE_STORE, claim=OWNER_MARK)["msg"]
-        )
+    def test_an_unwritable_owner_mark_gets_a_clear_error(self, run_check):
+        result = run_check(object_store=UNRESOLVABLE_STORE, claim=OWNER_MARK)
+        assert "the name of the object store http://no-such-name.invalid can't be resolved" in result["msg"]
 
 
 class TestPreflight:
     """One member and one data node, both on this machine. No daemon is running."""
 
     @pytest.fixture
-    def run_preflight(self, tmp_path: pathlib.Path, broker: Broker) -> Callable[..., Run]:
-        def execute(store: dict[str, Any], *arguments: str, **variables: Any) -> Run:
-            groups = {"horaemeta": hosts(11, "m1", horaemeta_binary="/usr/bin/python3"), "horaedb": hosts(21, "d1", horaedb_binary="/usr/bin/python3")}
+    def run_preflight(self, tmp_path, broker):
+        def execute(store, *arguments, **variables):
             wal = {"type": "Kafka", "kafka": {"client": {"boost_brokers": [broker.name]}}}
             default_variables = {"horaemeta_topology_type": "dynamic", "horaedb_object_store": store, "horaedb_wal": wal}
             plays = [{"hosts": "all", "any_errors_fatal": True, "roles": ["horaedb.cluster.preflight"]}]
-            return Play(tmp_path)(groups, plays, *arguments, **{**default_variables, **variables})
+            return Play(tmp_path)(TWO_HOSTS, plays, *arguments, **{**default_variables, **variables})
 
         return execute
 
-    def test_a_wrong_secret_is_refused_and_never_shown(self, run_preflight: Any, s3: Objects, keys: Keys) -> None:
+    def test_a_wrong_secret_is_refused_and_never_shown(self, run_preflight, s3, keys):
         """A node's finding must stop the run, and the key must not appear in the output at any verbosity."""
         store = {**s3.table(keys, "horaedb", prefix="refused"), "key_secret": "canary-secret"}
         result = run_preflight(store, "-vvv", "--diff")
@@ -131,25 +117,25 @@ class TestPreflight:
         assert not [name for name in s3.names("horaedb") if name.startswith("refused/")]
 
     @pytest.mark.parametrize("invalid_options", [{"object_store": "canary-secret"}, {"object_store": {"key_secret": "canary-secret"}, "timeout": "soon"}])
-    def test_an_invalid_option_is_not_sent_to_the_host(self, tmp_path: pathlib.Path, invalid_options: dict[str, Any]) -> None:
+    def test_an_invalid_option_is_not_sent_to_the_host(self, tmp_path, invalid_options):
         """The host's error response would contain all options."""
         task = {"horaedb.cluster.storage_check": invalid_options}
         result = Play(tmp_path)({"horaedb": hosts(21, "d1")}, [{"hosts": "all", "tasks": [task]}], "-vvv")
         result.refused("unable to convert")
         assert "AnsiballZ" not in result.text and "canary-secret" not in result.text
 
-    def test_settings_override_the_variable_and_are_named_in_the_finding(self, run_preflight: Any, s3: Objects, keys: Keys) -> None:
+    def test_settings_override_the_variable_and_are_named_in_the_finding(self, run_preflight, s3, keys):
         """The check must use the values that end up in the configuration file."""
         settings = {"analytic": {"storage": {"object_store": {"endpoint": "http://no-such-name.invalid"}}}}
         result = run_preflight(s3.table(keys, "horaedb"), horaedb_settings=settings)
         result.refused("[store.name] d1: the name of the object store http://no-such-name.invalid", "horaedb_settings.analytic.storage.object_store on d1")
 
-    def test_the_proxy_of_the_inventory_is_used(self, run_preflight: Any, s3: Objects, keys: Keys) -> None:
+    def test_the_proxy_of_the_inventory_is_used(self, run_preflight, s3, keys):
         with refused() as port:
             result = run_preflight(s3.table(keys, "horaedb"), horaedb_environment={"HTTP_PROXY": "http://127.0.0.1:%d" % port})
         result.refused("[store.proxy] d1: ")
 
-    def test_the_owner_mark_is_written_once_and_respected(self, run_preflight: Any, s3: Objects, keys: Keys) -> None:
+    def test_the_owner_mark_is_written_once_and_respected(self, run_preflight, s3, keys):
         s3.bucket("guarded")
         store = s3.table(keys, "guarded")
         predicted = run_preflight(store, "--check", "--diff")
@@ -167,7 +153,7 @@ class TestPreflight:
         assert takeover.code == 0, takeover.text
         assert "0.0.0.11" in s3.text("guarded", "production/.horaedb-cluster-owner")
 
-    def test_local_storage_skips_the_storage_check(self, run_preflight: Any) -> None:
+    def test_local_storage_skips_the_storage_check(self, run_preflight):
         result = run_preflight({"type": "Local"}, horaedb_wal={"type": "Local"}, horaemeta_topology_type="static")
         assert result.code == 0, result.text
         assert "storage_check" not in result.text and "Validate the storage" not in result.text
