@@ -176,7 +176,6 @@ msg:
   type: str
 """
 
-
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
@@ -190,7 +189,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan
 
 
-def by_host(raw: dict) -> dict:
+def parse_evidence(raw: dict) -> dict:
     try:
         return {host: [int(shard) for shard in shards] for host, shards in raw.items()}
     except (TypeError, ValueError):
@@ -202,7 +201,7 @@ def result_fields(repair: Repair, plan: Plan, proposal) -> dict:
         "lost": {str(shard): host for shard, host in plan.lost.items()},
         "unplaced": list(plan.unplaced),
         "restart": list(plan.restart),
-        "kept": {host: list(shards) for host, shards in (plan.kept or {}).items()},
+        "kept": {host: list(shards) for host, shards in plan.kept.items()},
         "refusals": list(plan.refusals),
         "dynamic_left": plan.dynamic_left,
         "pending": plan.pending,
@@ -219,15 +218,15 @@ def view_of(observation: Observation) -> str:
     return head + "".join("shard %d: %s\n" % (shard, ", ".join(names)) for shard, names in sorted(view.items()))
 
 
-def predicted(observation: Observation, plan: Plan) -> str:
+def predicted_view(observation: Observation, plan: Plan) -> str:
     lost = "".join("shard %d: %s\n" % (shard, plan.wanted.get(shard, host)) for shard, host in plan.lost.items())
     lines = sorted((view_of(observation) + lost).splitlines()[1:], key=lambda line: int(line.split()[1].rstrip(":")))
     return "\n".join(["topology type: %s" % plan.topology_type, *lines, ""])
 
 
-def run(module: AnsibleModule, repair: Repair) -> dict:
+def run(module: AnsibleModule, repair: Repair, disks: dict) -> dict:
     state = module.params["state"]
-    observation, plan, proposal, misplaced = evidence.plan(repair, by_host(module.params["evidence"]), module.params["from_evidence"], module.warn)
+    observation, plan, proposal, misplaced = evidence.plan(repair, disks, module.params["from_evidence"], module.warn)
     result = dict(result_fields(repair, plan, proposal), changed=False, msg="; ".join(plan.lines(repair.topology)))
     if state == "planned":
         return result
@@ -236,28 +235,29 @@ def run(module: AnsibleModule, repair: Repair) -> dict:
     if state == "restored" and (misplaced or (module.check_mode and plan.refusals)):
         raise NotRestored("\n  ".join(["no shard can be restored:", *plan.refusals]))
     if module.check_mode:
-        after = predicted(observation, plan) if state == "restored" else view_of(observation).replace("dynamic", "static", 1)
+        after = predicted_view(observation, plan) if state == "restored" else view_of(observation).replace("dynamic", "static", 1)
         restored = result["lost"] if state == "restored" else {}
-        return dict(result, changed=has_work, restored=restored, diff=_diff(view_of(observation), after, has_work))
+        return dict(result, changed=has_work, restored=restored, diff=diff_of(observation, after) if has_work else {})
     # A module continues after its controller was killed, and two repairs at the same time would interfere.
     with work_lock.locked():
-        return apply_repair(repair, observation, result, state)
+        result.update(end_interrupted_repair(repair) if state == "static" else restore_shards(repair))
+        if result["changed"]:
+            result["diff"] = diff_of(observation, view_of(repair.plan()[0]))
+    return result
 
 
-def apply_repair(repair: Repair, observation: Observation, result: dict, state: str) -> dict:
-    if state == "static":
-        changed = repair.end_cut_off()
-        message = "; ".join(repair.notes) or "there is no interrupted repair"
-        return dict(result, changed=changed, msg=message, **_diff_result(repair, observation, changed))
+def end_interrupted_repair(repair: Repair) -> dict:
+    changed = repair.end_interrupted()
+    return {"changed": changed, "msg": "; ".join(repair.notes) or "there is no interrupted repair"}
+
+
+def restore_shards(repair: Repair) -> dict:
     restored = repair.restore()
-    changed = bool(restored.shards or restored.notes)
-    names = {str(shard): host for shard, host in restored.shards.items()}
-    summary = ["%s restored after %.0f s" % (repair_plan.shards_are(list(restored.shards)), restored.elapsed)] if restored.shards else []
-    message = "; ".join([*summary, *restored.notes]) or "no shard is forgotten"
-    return dict(result, changed=changed, restored=names, msg=message, **_diff_result(repair, observation, changed))
+    hosts = {str(shard): host for shard, host in restored.shards.items()}
+    return {"changed": bool(restored.shards or restored.notes), "restored": hosts, "msg": "; ".join(restored.lines()) or "no shard is forgotten"}
 
 
-def renamed(module: AnsibleModule, topology: Topology) -> dict:
+def rename_node(module: AnsibleModule, topology: Topology) -> dict:
     node = topology.node(module.params["host"])
     if node is None:
         raise ValueError("host %s has no data node; they are on %s" % (module.params["host"], ", ".join(n.host for n in topology.nodes)))
@@ -267,12 +267,8 @@ def renamed(module: AnsibleModule, topology: Topology) -> dict:
     return {"changed": changed, "msg": text if changed else "the name is already %s" % node.name, "lost": dict.fromkeys(map(str, shards), node.host)}
 
 
-def _diff_result(repair: Repair, observation: Observation, changed: bool) -> dict:
-    return {"diff": _diff(view_of(observation), view_of(repair.plan()[0]), changed)} if changed else {}
-
-
-def _diff(before: str, after: str, changed: bool) -> dict:
-    return {"before_header": "shard map", "after_header": "shard map", "before": before, "after": after} if changed else {}
+def diff_of(before: Observation, after: str) -> dict:
+    return {"before_header": "shard map", "after_header": "shard map", "before": view_of(before), "after": after}
 
 
 def main() -> None:
@@ -293,12 +289,9 @@ def main() -> None:
     try:
         topology = options.topology_of(params)
         assignment = repair_plan.parse_assignment(topology, params["shards"])
-        by_host(params["evidence"])
-    except ValueError as error:
-        module.fail_json(**wrong_option(error))
-    repair = Repair(topology, assignment, params["timeout"], params["request_timeout"])
-    try:
-        result = renamed(module, topology) if params["state"] == "renamed" else run(module, repair)
+        disks = parse_evidence(params["evidence"])
+        repair = Repair(topology, assignment, params["timeout"], params["request_timeout"])
+        result = rename_node(module, topology) if params["state"] == "renamed" else run(module, repair, disks)
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     except (CallFailed, NotRestored, work_lock.DataBusy) as error:

@@ -31,7 +31,7 @@ def plan_repair(context: Context, assignment: Shards = None, disks: Shards = Non
     context.changed |= planned.plan.dynamic_left
     if planned.plan.dynamic_left and context.may_change():
         with work_lock.locked():
-            repair.end_cut_off()
+            repair.end_interrupted()
     if planned.plan.refusals:
         raise NotRestored(_refusal(planned))
     remaining = repair.plan()[1]
@@ -55,16 +55,13 @@ def restore_shards(context: Context, assignment: Shards = None, disks: Shards = 
     context.changed |= planned.plan.pending
     if context.may_change():
         with work_lock.locked():
-            restored = repair.restore()
-        if restored.shards:
-            context.messages.append("%s restored after %.0f s" % (plan.shards_are(list(restored.shards)), restored.elapsed))
-        context.messages += restored.notes
+            context.messages += repair.restore().lines()
 
 
 def mapped_shards(context: Context) -> List[int]:
     """Return the shards that a static cluster still maps to this data node. It has them after its start."""
     planned = Repair(context.topology).plan()[1]
-    if not planned.kept or context.host not in planned.kept:
+    if context.host not in planned.kept:
         raise ProcedureFailed("the shards of %s can't be read: %s" % (context.host, "; ".join(planned.lines(context.topology))))
     return list(planned.kept[context.host])
 

@@ -115,7 +115,7 @@ def propose(
     The proposal is only sure if every data node was checked, each shard was found on exactly one of them, and the files of the
     mapped shards are on their nodes. Otherwise shards have moved before, and some files may be outdated.
     """
-    return _Proposing(topology, observation, evidence, table_counts or {}).propose(shards)
+    return _Proposer(topology, observation, evidence, table_counts or {}).propose(shards)
 
 
 def misplaced(assignment: Mapping[int, str], evidence: Evidence) -> Tuple[str, ...]:
@@ -129,72 +129,71 @@ def misplaced(assignment: Mapping[int, str], evidence: Evidence) -> Tuple[str, .
     return tuple(messages)
 
 
-class _Proposing:
+class _Proposer:
     def __init__(self, topology: Topology, observation: Observation, evidence: Evidence, table_counts: Mapping[int, int]) -> None:
         self._topology = topology
-        self._seen = observation
-        self._known = table_counts
-        self._found: Dict[int, List[str]] = {}
+        self._nodes = observation.nodes
+        self._view = (observation.cluster.view if observation.cluster else None) or {}
+        self._table_counts = table_counts
+        self._hosts_with_files: Dict[int, List[str]] = {}
         for host, numbers in sorted(evidence.items()):
             for number in numbers:
-                self._found.setdefault(int(number), []).append(host)
-        self._looked = set(evidence)
+                self._hosts_with_files.setdefault(int(number), []).append(host)
+        self._checked_hosts = set(evidence)
         self._places: Dict[int, str] = {}
-        self._why: List[str] = []
+        self._reasons: List[str] = []
         self._doubts: List[str] = []
 
     def propose(self, shards: Sequence[int]) -> Proposal:
-        by_disk = [shard for shard in shards if not self._by_word(shard)]
-        without_files = [shard for shard in by_disk if not self._by_disk(shard)]
+        unreported = [shard for shard in shards if not self._place_by_report(shard)]
+        without_files = [shard for shard in unreported if not self._place_by_files(shard)]
         for shard in without_files:
-            self._without_data(shard)
-        if by_disk:
-            self._doubts += self._incomplete()
+            self._place_without_files(shard)
+        if unreported:
+            self._doubts += self._gaps()
             self._doubts += self._contradictions()
         sure = not self._doubts and set(self._places) == set(shards)
-        return Proposal(self._places, sure, (*self._why, *("in doubt: " + doubt for doubt in self._doubts)))
+        return Proposal(self._places, sure, (*self._reasons, *("in doubt: " + doubt for doubt in self._doubts)))
 
-    def _by_word(self, shard: int) -> bool:
+    def _place_by_report(self, shard: int) -> bool:
         """Place a shard on the node that serves it."""
-        ready = [state.host for state in self._seen.nodes if (state.shards or {}).get(shard) == READY]
+        ready = [state.host for state in self._nodes if (state.shards or {}).get(shard) == READY]
         if len(ready) == 1:
             self._places[shard] = ready[0]
-            self._why.append("shard %d: data node %s reports it as Ready" % (shard, ready[0]))
+            self._reasons.append("shard %d: data node %s reports it as Ready" % (shard, ready[0]))
         elif ready:
             self._doubts.append("shard %d: several data nodes report it as Ready: %s" % (shard, ", ".join(ready)))
         return bool(ready)
 
-    def _by_disk(self, shard: int) -> bool:
-        hosts = self._found.get(shard, [])
+    def _place_by_files(self, shard: int) -> bool:
+        hosts = self._hosts_with_files.get(shard, [])
         if len(hosts) == 1:
             self._places[shard] = hosts[0]
-            self._why.append("shard %d: only %s has its files" % (shard, hosts[0]))
+            self._reasons.append("shard %d: only %s has its files" % (shard, hosts[0]))
         elif hosts:
             self._doubts.append("shard %d: several hosts have files of it, some of which may be outdated: %s" % (shard, ", ".join(hosts)))
         return bool(hosts)
 
-    def _without_data(self, shard: int) -> None:
-        if self._known.get(shard) == 0:
-            self._places[shard] = self._emptiest()
-            place = self._places[shard]
-            self._why.append("shard %d: it has no tables and no files, so any data node can take it; %s has the fewest shards" % (shard, place))
-        elif shard in self._known:
-            self._doubts.append("shard %d: it has %d tables, but no host has files of it" % (shard, self._known[shard]))
+    def _place_without_files(self, shard: int) -> None:
+        if self._table_counts.get(shard) == 0:
+            host = self._places[shard] = self._least_loaded_host()
+            self._reasons.append("shard %d: it has no tables and no files, so any data node can take it; %s has the fewest shards" % (shard, host))
+        elif shard in self._table_counts:
+            self._doubts.append("shard %d: it has %d tables, but no host has files of it" % (shard, self._table_counts[shard]))
         else:
             self._doubts.append("shard %d: no host has files of it" % shard)
 
-    def _emptiest(self) -> str:
-        view = (self._seen.cluster.view if self._seen.cluster else None) or {}
-        load = {node.host: sum(node.name in names for names in view.values()) for node in self._topology.nodes}
+    def _least_loaded_host(self) -> str:
+        load = {node.host: sum(node.name in names for names in self._view.values()) for node in self._topology.nodes}
         for host in self._places.values():
             load[host] += 1
         return min(load, key=lambda host: (load[host], host))
 
-    def _incomplete(self) -> Iterator[str]:
-        missing = [node.host for node in self._topology.nodes if node.host not in self._looked]
+    def _gaps(self) -> Iterator[str]:
+        missing = [node.host for node in self._topology.nodes if node.host not in self._checked_hosts]
         if missing:
             yield "the disks of %s weren't checked" % ", ".join(missing)
-        foreign = [shard for shard in self._found if shard >= self._topology.shard_total]
+        foreign = [shard for shard in self._hosts_with_files if shard >= self._topology.shard_total]
         if foreign:
             yield "there are also files of %s, but the cluster has only %d shards. They may belong to another cluster" % (
                 shards_text(sorted(foreign)),
@@ -203,9 +202,9 @@ class _Proposing:
 
     def _contradictions(self) -> Iterator[str]:
         """Compare the mapped shards with the files, which shows whether the files can be trusted."""
-        for shard, names in sorted(((self._seen.cluster.view if self._seen.cluster else None) or {}).items()):
+        for shard, names in sorted(self._view.items()):
             node = self._topology.node_named(names[0]) if len(names) == 1 else None
-            elsewhere = [host for host in self._found.get(shard, []) if node is not None and host != node.host]
+            elsewhere = [host for host in self._hosts_with_files.get(shard, []) if node is not None and host != node.host]
             if node is not None and elsewhere:
                 yield "%s mapped to %s, but %s also has files of it: shards were moved in this cluster" % (
                     shards_are([shard]),

@@ -17,7 +17,7 @@ from typing import List, Optional
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
@@ -46,87 +46,83 @@ class LeaderTerm:
 
 
 class DynamicWindow:
-    """The window. `reign`: the leader when it was opened, None if unknown. `notes`: receives additional actions.
+    """The window. `term`: the leader when it was opened, None if unknown. `notes`: receives additional actions.
 
     `observation`: an earlier cluster state. It has the batch size, which must be set together with the type and which a hung leader doesn't return.
     """
 
-    def __init__(
-        self, topology: Topology, reign: Optional[LeaderTerm], notes: List[str], timeout: float, clock: Clock, observation: Optional[Observation] = None
-    ) -> None:
+    def __init__(self, topology: Topology, term: Optional[LeaderTerm], notes: List[str], timeout: float, observation: Optional[Observation] = None) -> None:
         self._topology = topology
-        self._reign = reign
+        self._term = term
         self._notes = notes
         self._timeout = timeout
-        self._clock = clock
-        self._asked = False
-        self._seen = Observation((), ())
+        self._has_one_member = len(topology.members) == 1
+        self._static_requested = False
+        self._last_observation = Observation((), ())
         entry = observation.cluster.entry if observation and observation.cluster else None
-        self._batch: Optional[int] = entry.batch_size if entry else None
+        self._batch_size: Optional[int] = entry.batch_size if entry else None
         self._cure = Cure(topology, timeout)
 
     def open(self, observation: Observation) -> None:
         """Set the type to dynamic. Raises CallFailed, although the change may have taken effect."""
-        self._put(observation, "dynamic")
+        self._set_type(observation, "dynamic")
 
-    def broken(self, observation: Observation) -> bool:
+    def has_new_leader(self, observation: Observation) -> bool:
         """Return True if there was an election since the window was opened. Raises CallFailed."""
-        return read_leader_term(self._topology, observation, self._timeout) != self._reign
+        return read_leader_term(self._topology, observation, self._timeout) != self._term
 
     def moves_shards(self, observation: Observation) -> Optional[bool]:
         return schedules_dynamically(self._topology, observation, self._timeout)
 
     def close(self) -> None:
         """Set the type back to static and verify it. Raises NotRestored with the action that the operator has to take immediately."""
-        waited = wait(self._closed, CLOSING, INTERVAL, times=2, clock=self._clock)
+        waited = wait(self._try_to_close, CLOSING, INTERVAL, times=2)
         if waited.missing is not None:
-            raise NotRestored(self._still_dynamic(waited.missing))
+            raise NotRestored(
+                "HORAEMETA STILL HAS THE TOPOLOGY TYPE dynamic FOR THIS STATIC CLUSTER (%s). Don't restart any member: a new leader would move "
+                "shards away from their data. As soon as the members answer, run %s, which first sets the type back" % (waited.missing, PLAYBOOK)
+            )
         # Later leaders have loaded the type static, so the state that showed it is sufficient.
-        schedules = self.moves_shards(self._seen)
+        is_dynamic = self.moves_shards(self._last_observation)
         try:
-            changed = self._reign is None or self.broken(self._seen)
+            changed = self._term is None or self.has_new_leader(self._last_observation)
         except CallFailed:
             changed = True
-        if schedules or (changed and not (self._has_one_member and schedules is False)):
-            self._depose(schedules)
+        if is_dynamic or (changed and not (self._has_one_member and is_dynamic is False)):
+            self._move_leadership(is_dynamic)
 
-    def _closed(self, _elapsed: float) -> Optional[str]:
-        observation = self._seen = self._cure.mark_hung(observe(self._topology, self._timeout, nodes=()))
-        if observation.hung and not self._asked:
+    def _try_to_close(self, _elapsed: float) -> Optional[str]:
+        observation = self._last_observation = self._cure.mark_hung(observe(self._topology, self._timeout, nodes=()))
+        if observation.hung and not self._static_requested:
             # A hung leader still accepts this change, and its successor must load the type static.
-            self._asked = self._set_static(observation)
+            with contextlib.suppress(CallFailed):
+                self._set_type(observation, "static")
+                self._static_requested = True
         hang_problem = self._cure.act(observation)
         if hang_problem or observation.leader is None:
             return hang_problem or transfer.no_leader_reason(self._topology, observation)
         entry = observation.cluster.entry if observation.cluster else None
-        if entry is not None and entry.topology_type == "static" and self._asked:
+        if entry is not None and entry.topology_type == "static" and self._static_requested:
             return None
         # Always send it at least once: the request that opened the window may have taken effect although it failed here.
         try:
-            self._put(observation, "static")
+            self._set_type(observation, "static")
         except CallFailed as error:
             return str(error)
-        self._asked = True
+        self._static_requested = True
         return "the topology type was set to static, but HoraeMeta doesn't report it yet"
 
-    def _set_static(self, observation: Observation) -> bool:
-        with contextlib.suppress(CallFailed):
-            self._put(observation, "static")
-            return True
-        return False
-
-    def _put(self, observation: Observation, topology_type: str) -> None:
+    def _set_type(self, observation: Observation, topology_type: str) -> None:
         leader = self._topology.member(observation.leader or "")
         entry = observation.cluster.entry if observation.cluster else None
-        self._batch = entry.batch_size if entry else self._batch
-        if leader is None or self._batch is None:
+        self._batch_size = entry.batch_size if entry else self._batch_size
+        if leader is None or self._batch_size is None:
             raise CallFailed("HoraeMeta", "has no leader that returns its clusters")
-        api = HoraeMeta(leader.api, Client(self._timeout))
-        api.set_topology_type(self._topology.cluster, topology_type, self._batch)
+        HoraeMeta(leader.api, Client(self._timeout)).set_topology_type(self._topology.cluster, topology_type, self._batch_size)
 
-    def _depose(self, schedules: Optional[bool]) -> None:
+    def _move_leadership(self, is_dynamic: Optional[bool]) -> None:
         """Move the leadership: a leader elected in the window runs the dynamic scheduler until the next leader loads the type static."""
-        reason = "runs the dynamic scheduler" if schedules else "may run the dynamic scheduler, because there may have been an election during the repair"
+        reason = "runs the dynamic scheduler" if is_dynamic else "may run the dynamic scheduler, because there may have been an election during the repair"
         if self._has_one_member:
             only_host = self._topology.members[0].host
             raise NotRestored(
@@ -135,23 +131,13 @@ class DynamicWindow:
             )
         move = transfer.TransferRequest(self._topology, "moved", None, self._timeout)
         try:
-            result = move.execute(transfer.TIMEOUT, self._clock)
+            result = move.execute(transfer.TIMEOUT)
         except transfer.TransferRefused as error:
             raise NotRestored(
                 "the topology type is static again, but the leader %s, which moves shards away from their data, and its leadership can't "
                 "be moved: %s. Restart HoraeMeta there as soon as another member can lead" % (reason, error)
             ) from error
         self._notes.append("%s to start the static scheduler: %s %s" % (result.reason, result.before, reason))
-
-    @property
-    def _has_one_member(self) -> bool:
-        return len(self._topology.members) == 1
-
-    def _still_dynamic(self, missing: str) -> str:
-        return (
-            "HORAEMETA STILL HAS THE TOPOLOGY TYPE dynamic FOR THIS STATIC CLUSTER (%s). Don't restart any member: a new leader would move "
-            "shards away from their data. As soon as the members answer, run %s, which first sets the type back" % (missing, PLAYBOOK)
-        )
 
 
 def read_leader_term(topology: Topology, observation: Observation, timeout: float) -> LeaderTerm:

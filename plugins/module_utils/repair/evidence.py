@@ -38,9 +38,9 @@ def plan(repair: Repair, disks: Mapping[str, Sequence[int]], accept_proposal: bo
             tables = {}
         proposal = disk_shards.propose(repair.topology, cluster, planned.unplaced, disks, tables)
         if proposal.sure and accept_proposal:
-            repair.requested = {**(repair.requested or {}), **parse_assignment(repair.topology, proposal.shards)}
+            repair.requested = {**repair.requested, **parse_assignment(repair.topology, proposal.shards)}
             cluster, planned = repair.plan()
-    misplaced = disk_shards.misplaced({shard: host for shard, host in planned.lost.items() if shard in (repair.requested or {})}, disks)
+    misplaced = disk_shards.misplaced({shard: host for shard, host in planned.lost.items() if shard in repair.requested}, disks)
     return Planned(cluster, replace(planned, refusals=(*planned.refusals, *misplaced)), proposal, misplaced)
 
 

@@ -17,7 +17,7 @@ from types import FrameType
 from typing import Any, Dict, List, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
@@ -57,27 +57,31 @@ class Restored:
     notes: Tuple[str, ...]
     elapsed: float
 
+    def lines(self) -> List[str]:
+        summary = ["%s restored after %.0f s" % (repair_plan.shards_are(list(self.shards)), self.elapsed)] if self.shards else []
+        return [*summary, *self.notes]
 
-class Stops:
+
+class StopSignals:
     """While armed, turn signals that stop the process into an exception, so that `finally` blocks run."""
 
     def __init__(self) -> None:
         self.armed = False
-        self._before: Dict[int, Any] = {}
+        self._former_handlers: Dict[int, Any] = {}
 
-    def __enter__(self) -> Stops:
+    def __enter__(self) -> StopSignals:
         # Python delivers signals to the main thread only.
         if threading.current_thread() is threading.main_thread():
-            self._before = {number: signal.signal(number, self._arrived) for number in SIGNALS}
+            self._former_handlers = {number: signal.signal(number, self._handle) for number in SIGNALS}
             self.armed = True
         return self
 
     def __exit__(self, *_exception: object) -> None:
         self.armed = False
-        for number, handler in self._before.items():
+        for number, handler in self._former_handlers.items():
             signal.signal(number, handler)
 
-    def _arrived(self, number: int, _frame: Optional[FrameType]) -> None:
+    def _handle(self, number: int, _frame: Optional[FrameType]) -> None:
         if self.armed:
             # Only once, because the window is closed next, and nothing may interrupt that.
             self.armed = False
@@ -89,20 +93,19 @@ class Repair:
     """One repair of one cluster. `requested`: the operator's assignment."""
 
     topology: Topology
-    requested: Optional[Places] = None
+    requested: Places = field(default_factory=dict)
     timeout: float = TIMEOUT
     request_timeout: float = REQUEST_TIMEOUT
-    clock: Clock = time
     notes: List[str] = field(default_factory=list)
 
     def plan(self) -> Tuple[Observation, Plan]:
         """Read the cluster and plan the repair. Also check the scheduler, because an earlier repair may have been interrupted after it set the type back."""
-        observation = self._loaded()
+        observation = self._read_cluster()
         plan = repair_plan.plan(self.topology, observation, self.requested)
         runs_dynamic = self.topology.static and plan.known and schedules_dynamically(self.topology, observation, self.request_timeout)
         return observation, replace(plan, dynamic_left=True) if runs_dynamic else plan
 
-    def _loaded(self) -> Observation:
+    def _read_cluster(self) -> Observation:
         """Read the cluster. Repeat it while the list of clusters is empty, because a new leader returns an empty list until it has loaded them."""
         observations: List[Observation] = []
 
@@ -111,7 +114,7 @@ class Repair:
             cluster = observations[-1].cluster
             return "its clusters" if cluster is not None and cluster.names == () else None
 
-        wait(poll, LOADING, INTERVAL, clock=self.clock)
+        wait(poll, LOADING, INTERVAL)
         return observations[-1]
 
     def restore(self) -> Restored:
@@ -125,11 +128,11 @@ class Repair:
             raise NotRestored("\n  ".join([str(error), *self.notes])) from error
 
     def _restore(self) -> Restored:
-        started = self.clock.monotonic()
-        self.end_cut_off()
+        started = time.monotonic()
+        self.end_interrupted()
         observation, plan = self.plan()
         if plan.dynamic_left:
-            # end_cut_off() didn't see it a moment ago.
+            # end_interrupted() didn't see it a moment ago.
             raise NotRestored("an interrupted repair left the topology type dynamic. Run the repair again now: %s" % repair_plan.PLAYBOOK)
         if plan.refusals:
             raise NotRestored("\n  ".join(["no shard can be restored now:", *plan.refusals]))
@@ -140,30 +143,30 @@ class Repair:
             )
         if plan.lost:
             if self.topology.static:
-                self._put_back(observation, plan)
+                self._restore_static(observation, plan)
             else:
-                self._move(plan)
-        return Restored(plan.lost, tuple(self.notes), self.clock.monotonic() - started)
+                self._restore_dynamic(plan)
+        return Restored(plan.lost, tuple(self.notes), time.monotonic() - started)
 
-    def end_cut_off(self) -> bool:
+    def end_interrupted(self) -> bool:
         """Set the topology type back if an interrupted repair left it dynamic. Return True if it did. Raises NotRestored."""
         observation, plan = self.plan()
         if not plan.dynamic_left:
             return False
         self.notes.append("an interrupted repair had left the topology type dynamic; it is static again")
         # There may have been an election since then.
-        DynamicWindow(self.topology, None, self.notes, self.request_timeout, self.clock, observation).close()
+        DynamicWindow(self.topology, None, self.notes, self.request_timeout, observation).close()
         return True
 
-    def _put_back(self, observation: Observation, plan: Plan) -> None:
-        window = DynamicWindow(self.topology, read_leader_term(self.topology, observation, self.request_timeout), self.notes, self.request_timeout, self.clock)
-        with Stops() as stops:
+    def _restore_static(self, observation: Observation, plan: Plan) -> None:
+        window = DynamicWindow(self.topology, read_leader_term(self.topology, observation, self.request_timeout), self.notes, self.request_timeout)
+        with StopSignals() as signals:
             try:
                 try:
                     window.open(observation)
                     self._reopen(plan, window)
                 finally:
-                    stops.armed = False
+                    signals.armed = False
             # A second `finally`, because a signal may still arrive before `armed` is reset.
             finally:
                 window.close()
@@ -180,13 +183,13 @@ class Repair:
 
     def _reopen(self, plan: Plan, window: DynamicWindow) -> None:
         reopening = Reopening(self.topology, plan.wanted, window, self.request_timeout)
-        waited = wait(reopening.poll, self.timeout, INTERVAL, clock=self.clock)
+        waited = wait(reopening.poll, self.timeout, INTERVAL)
         if waited.missing is not None:
             raise NotRestored("some shards aren't restored after %.0f s: %s" % (waited.elapsed, waited.missing))
 
-    def _move(self, plan: Plan) -> None:
+    def _restore_dynamic(self, plan: Plan) -> None:
         try:
-            result = transfer.TransferRequest(self.topology, "moved", None, self.request_timeout).execute(transfer.TIMEOUT, self.clock)
+            result = transfer.TransferRequest(self.topology, "moved", None, self.request_timeout).execute(transfer.TIMEOUT)
         except transfer.TransferRefused as error:
             raise NotRestored(str(error)) from error
         self.notes.append(result.reason)
@@ -196,6 +199,6 @@ class Repair:
             is_restored = current_plan.known and not set(current_plan.lost) & set(plan.lost)
             return None if is_restored else "; ".join(current_plan.refusals) or "%s still missing in the shard map" % repair_plan.shards_are(list(plan.lost))
 
-        waited = wait(poll, self.timeout, INTERVAL, clock=self.clock)
+        waited = wait(poll, self.timeout, INTERVAL)
         if waited.missing is not None:
             raise NotRestored("the shard map isn't complete %.0f s after the change of leader: %s" % (waited.elapsed, waited.missing))

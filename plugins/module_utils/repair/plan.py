@@ -11,7 +11,7 @@ that node is in doubt.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
@@ -40,7 +40,7 @@ class Plan:
     lost: Mapping[int, str]
     unplaced: Tuple[int, ...] = ()
     restart: Tuple[str, ...] = ()
-    kept: Optional[Mapping[str, Tuple[int, ...]]] = None
+    kept: Mapping[str, Tuple[int, ...]] = field(default_factory=dict)
     refusals: Tuple[str, ...] = ()
     dynamic_left: bool = False
     known: bool = True
@@ -75,8 +75,8 @@ def plan(topology: Topology, observation: Observation, operator_places: Optional
         return Plan(topology.topology_type, {}, {}, refusals=unreadable, known=False)
     unmapped = tuple(shard for shard in range(cluster.entry.shard_total) if not cluster.view.get(shard))
     if not topology.static:
-        return _dynamic(topology, observation, unmapped)
-    return _Static(topology, observation, cluster, operator_places or {}, unmapped).plan()
+        return _plan_dynamic(topology, observation, unmapped)
+    return _StaticPlanner(topology, observation, cluster, operator_places or {}, unmapped).plan()
 
 
 def parse_assignment(topology: Topology, raw: Mapping[Any, Any]) -> Dict[int, str]:
@@ -126,7 +126,7 @@ def _is_left_dynamic(cluster: ClusterStatus, operator_places: Places) -> bool:
 
 
 @dataclass(frozen=True)
-class _Static:
+class _StaticPlanner:
     topology: Topology
     observation: Observation
     cluster: ClusterStatus
@@ -144,8 +144,8 @@ class _Static:
         is_left_dynamic = _is_left_dynamic(self.cluster, self.requested)
         refusals = list(self._misplaced(places))
         if lost or unplaced or is_left_dynamic:
-            refusals = [*self._members(), *refusals, *self._unplaced(unplaced), *self._targets(placed), *self._strangers(placed)]
-        holders = {node.host for node in self.topology.nodes for shard in self._own(node) if placed.get(shard) == node.name}
+            refusals = [*self._member_problems(), *refusals, *self._unplaced(unplaced), *self._target_problems(placed), *self._conflicting_owners(placed)]
+        holders = {node.host for node in self.topology.nodes for shard in self._reported_shards(node) if placed.get(shard) == node.name}
         return Plan(
             "static",
             places,
@@ -161,11 +161,11 @@ class _Static:
         node = self.topology.node_named(name)
         return node.host if node else name
 
-    def _own(self, node: Node) -> Mapping[int, str]:
+    def _reported_shards(self, node: Node) -> Mapping[int, str]:
         state = self.observation.node(node.host)
         return (state.shards if state else None) or {}
 
-    def _members(self) -> Iterator[str]:
+    def _member_problems(self) -> Iterator[str]:
         """Require healthy members: a change of leader while the type is dynamic would move shards away from their data."""
         for problem in checks.member_problems(self.topology, self.observation):
             yield "not all members are healthy: %s" % problem
@@ -202,7 +202,7 @@ class _Static:
                 "shards needs horaedb.cluster.site instead of a repair" % (shards_are(unplaced), assignment.key(self.topology.cluster), record_problem)
             )
 
-    def _targets(self, placed: Places) -> Iterator[str]:
+    def _target_problems(self, placed: Places) -> Iterator[str]:
         """Yield why a data node that is to get shards can't take them."""
         for name, shards in _by_place(placed):
             node = self.topology.node_named(name)
@@ -219,10 +219,10 @@ class _Static:
             if problem is not None:
                 yield "%s. Start HoraeDB on %s first: its disk has %s" % (problem, node.host, shards_text(shards))
 
-    def _strangers(self, placed: Places) -> Iterator[str]:
+    def _conflicting_owners(self, placed: Places) -> Iterator[str]:
         """Yield data nodes that serve a lost shard which is assigned to another node. The data node may be right."""
         for node in self.topology.nodes:
-            foreign = sorted(shard for shard in self._own(node) if placed.get(shard, node.name) != node.name)
+            foreign = sorted(shard for shard in self._reported_shards(node) if placed.get(shard, node.name) != node.name)
             if foreign:
                 assigned_nodes = sorted({checks.node_named(self.topology, placed[shard]) for shard in foreign})
                 yield (
@@ -232,7 +232,7 @@ class _Static:
                 )
 
 
-def _dynamic(topology: Topology, observation: Observation, unmapped: Tuple[int, ...]) -> Plan:
+def _plan_dynamic(topology: Topology, observation: Observation, unmapped: Tuple[int, ...]) -> Plan:
     """Plan the repair of a dynamic cluster: shards that a node serves but HoraeMeta doesn't map. A new leader accepts the nodes' reports."""
     holders: Dict[int, List[str]] = {}
     for state in observation.nodes:
@@ -242,10 +242,9 @@ def _dynamic(topology: Topology, observation: Observation, unmapped: Tuple[int, 
     lost = {shard: hosts[0] for shard, hosts in sorted(holders.items()) if len(hosts) == 1}
     refusals: Tuple[str, ...] = ()
     if lost and len(topology.members) == 1:
-        only_host = topology.members[0].host
         refusals = (
             "%s is the only member, so its leadership can't be moved. Restart it instead (systemctl restart horaemeta), which has the same effect"
-            % only_host,
+            % topology.members[0].host,
         )
     elif lost and transfer.successor(topology, observation, transfer.anybody_else, observation.leader or "") is None:
         refusals = (transfer.no_successor_reason(topology, observation),)

@@ -34,8 +34,8 @@ class _Stage(enum.Enum):
     NODE_SILENT = "its node doesn't answer"
     UNREPORTED = "Ready, and not in the view"
     OPENING = "Opening"
-    OTHERWISE = "in another state"
-    ASKED = "asked for"
+    OTHER_STATE = "in another state"
+    REQUESTED = "requested"
     LOCKED = "locked"
     REFUSED = "refused"
 
@@ -62,10 +62,10 @@ class Reopening:
         self._timeout = timeout
         self._wanted = places
         self._window = window
-        self._asked: Dict[int, float] = {}
-        self._ready: Dict[int, float] = {}
+        self._requested_at: Dict[int, float] = {}
+        self._ready_since: Dict[int, float] = {}
         self._state: List[Tuple[int, _Stage, str]] = []
-        self._progress = 0.0
+        self._progress_at = 0.0
         self._patience = SLACK + max((node.lock_ttl for node in topology.nodes), default=0)
 
     def poll(self, elapsed: float) -> Optional[str]:
@@ -75,10 +75,10 @@ class Reopening:
         if leader is None:
             return transfer.no_leader_reason(self._topology, observation)
         try:
-            broken = self._window.broken(observation) or self._window.moves_shards(observation)
+            leader_changed = self._window.has_new_leader(observation) or self._window.moves_shards(observation)
         except CallFailed as error:
             return str(error)
-        if broken:
+        if leader_changed:
             raise NotRestored("HoraeMeta's leader changed during the repair. Run it again: %s" % PLAYBOOK)
         view = observation.cluster.view if observation.cluster else None
         if view is None:
@@ -88,19 +88,19 @@ class Reopening:
             if view.get(shard):
                 details = (shard, view[shard][0], missing[shard])
                 raise NotRestored("shard %d was mapped to %s during the repair, but belongs to %s" % details)
-        shards = [_Shard(shard, *self._bring(observation, leader, shard, name, elapsed)) for shard, name in sorted(missing.items())]
-        self._notice(shards, elapsed)
+        shards = [_Shard(shard, *self._advance(observation, leader, shard, name, elapsed)) for shard, name in sorted(missing.items())]
+        self._check_progress(shards, elapsed)
         return "; ".join(map(str, shards)) or None
 
-    def _notice(self, shards: List[_Shard], elapsed: float) -> None:
+    def _check_progress(self, shards: List[_Shard], elapsed: float) -> None:
         state = [shard.progress() for shard in shards]
         if state != self._state:
-            self._state, self._progress = state, elapsed
+            self._state, self._progress_at = state, elapsed
         opening = any(shard.stage is _Stage.OPENING for shard in shards)
-        if shards and not opening and elapsed - self._progress > self._patience:
+        if shards and not opening and elapsed - self._progress_at > self._patience:
             raise NotRestored("no progress for %.0f s: %s" % (self._patience, "; ".join(map(str, shards))))
 
-    def _bring(self, observation: Observation, leader: Member, shard: int, name: str, elapsed: float) -> Tuple[_Stage, str]:
+    def _advance(self, observation: Observation, leader: Member, shard: int, name: str, elapsed: float) -> Tuple[_Stage, str]:
         """Take one step for one shard. Return its stage and a description."""
         node = self._topology.node_named(name)
         state = observation.node(node.host) if node else None
@@ -108,27 +108,27 @@ class Reopening:
             return _Stage.NODE_SILENT, "is waiting: its data node %s doesn't answer" % name
         status = state.shards.get(shard)
         if status == READY:
-            since = self._ready.setdefault(shard, elapsed)
-            if elapsed - since > REPORTED and shard not in self._asked:
+            since = self._ready_since.setdefault(shard, elapsed)
+            if elapsed - since > REPORTED and shard not in self._requested_at:
                 details = (shard, node.host)
                 raise NotRestored("shard %d was already open on %s before the repair. Restart HoraeDB there, then run the repair again" % details)
             return _Stage.UNREPORTED, "is Ready on %s, but not in the shard map yet" % node.host
-        self._ready.pop(shard, None)
+        self._ready_since.pop(shard, None)
         if status is not None:
-            return _Stage.OPENING if status == OPENING else _Stage.OTHERWISE, "is %s on %s" % (status, node.host)
-        if elapsed - self._asked.get(shard, -RETRY) < RETRY:
-            return _Stage.ASKED, "was requested on %s" % node.host
-        lock_problem = self._held(leader, node, shard)
+            return _Stage.OPENING if status == OPENING else _Stage.OTHER_STATE, "is %s on %s" % (status, node.host)
+        if elapsed - self._requested_at.get(shard, -RETRY) < RETRY:
+            return _Stage.REQUESTED, "was requested on %s" % node.host
+        lock_problem = self._lock_problem(leader, node, shard)
         if lock_problem:
             return _Stage.LOCKED, lock_problem
-        self._asked[shard] = elapsed
+        self._requested_at[shard] = elapsed
         try:
             HoraeMeta(leader.api, Client(self._timeout)).transfer_shard(self._topology.cluster, shard, name)
         except CallFailed as error:
             return _Stage.REFUSED, "is refused: %s" % error
-        return _Stage.ASKED, "was requested on %s" % node.host
+        return _Stage.REQUESTED, "was requested on %s" % node.host
 
-    def _held(self, leader: Member, node: Node, shard: int) -> Optional[str]:
+    def _lock_problem(self, leader: Member, node: Node, shard: int) -> Optional[str]:
         """Return why the shard's lock prevents the opening, or None. A node panics if it takes over its former lock shortly before the lock expires."""
         try:
             lock = shard_locks.read_lock(Etcd(leader.etcd, Client(self._timeout)), self._topology, shard)

@@ -23,12 +23,12 @@ class RepairWorld(World):
         self.reported = {host: frozenset(node.shards) for host, node in self.nodes.items()}
         self.scheduler = topology_type
         self.transfers: list[tuple[int, str, str]] = []
-        self.lies = 0  # the number of transfers that are acknowledged but have no effect
+        self.ignored_transfers = 0  # the number of transfers that are acknowledged but have no effect
         self.opens_as = READY
         self.opening_is_reported = True
-        self.scheduler_is_told = True
-        self.refused = 0  # the number of requests to switch back to static that return an error
-        self.ignored = 0  # the number of such requests that return success but have no effect
+        self.reports_scheduler = True
+        self.refused_resets = 0  # the number of requests to switch back to static that return an error
+        self.ignored_resets = 0  # the number of such requests that return success but have no effect
         self.topology_types: list[str] = []
         self.tables = dict.fromkeys(range(8), 1)
         self.hooks: dict[str, Callable[[], None]] = {}  # path -> called once, before it is answered
@@ -46,7 +46,7 @@ class RepairWorld(World):
     def entry(self) -> dict[str, Any]:
         return self.clusters[0]
 
-    def remember(self, **changes: Any) -> None:
+    def write_record(self, **changes: Any) -> None:
         """Write the assignment record of the healthy cluster, with optional changes."""
         names = tuple(node.name for node in self.nodes.values())
         values = {"cluster": "defaultCluster", "topology_type": "static", "shards": self.home, "nodes": names, **changes}
@@ -100,9 +100,9 @@ class RepairWorld(World):
         if hook:
             hook()
         if (method, path) == ("PUT", "/api/v1/clusters/defaultCluster"):
-            assert body["procedureExecutingBatchSize"] == 4294967295, "the batch size was changed on the way"
+            assert body["procedureExecutingBatchSize"] == 4294967295, "the batch size must stay the same"
             return self._update(body["topologyType"])
-        if path == "/debug/clusters/defaultCluster/enableSchedule" and self.scheduler_is_told:
+        if path == "/debug/clusters/defaultCluster/enableSchedule" and self.reports_scheduler:
             message = "(#400)invalid topology type, cause:deploy mode could only get when topology type is dynamic"
             error = {"status": "error", "error": "(#500)get enableSchedule, cause:<nil>", "msg": message}
             return ok(False) if self.scheduler == "dynamic" else (500, error)
@@ -118,11 +118,11 @@ class RepairWorld(World):
         return super().answer_more(host, method, path, body)
 
     def _update(self, topology_type: str) -> Reply:
-        if topology_type == "static" and self.refused:
-            self.refused -= 1
+        if topology_type == "static" and self.refused_resets:
+            self.refused_resets -= 1
             return 500, {"status": "error", "error": "(#500)update cluster", "msg": "etcdserver: leader changed"}
-        if topology_type == "static" and self.ignored:
-            self.ignored -= 1
+        if topology_type == "static" and self.ignored_resets:
+            self.ignored_resets -= 1
             return ok(0)
         self.entry["TopologyType"] = topology_type
         self.topology_types.append(topology_type)
@@ -130,15 +130,15 @@ class RepairWorld(World):
 
     def _transfer(self, shard: int, old: str, new: str) -> None:
         self.transfers.append((shard, old, new))
-        if self.lies:
-            self.lies -= 1
+        if self.ignored_transfers:
+            self.ignored_transfers -= 1
             return
         for node in self.nodes.values():
             if node.name == new:
                 node.shards[shard] = self.opens_as
 
     @property
-    def whole(self) -> bool:
+    def is_intact(self) -> bool:
         """True if the shard map and the nodes have every shard on its original node, and both topology type and scheduler are static."""
         held = {shard: node.name for node in self.nodes.values() for shard, status in node.shards.items() if status == READY}
         at_home = dict(self.view) == held == self.home and len(self.view) == 8

@@ -29,11 +29,11 @@ def make_world() -> Iterator[Callable[..., RepairWorld]]:
 def world(make_world: Callable[..., RepairWorld]) -> RepairWorld:
     """A static cluster with three members, three data nodes and an assignment record."""
     repair_world = make_world()
-    repair_world.remember()
+    repair_world.write_record()
     return repair_world
 
 
-@pytest.fixture
+@pytest.fixture(autouse=True)
 def short_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the waits: the fake cluster reacts at once, while a real cluster takes seconds."""
     monkeypatch.setattr(repair_execute, "INTERVAL", 0.02)

@@ -25,9 +25,3 @@ def plan(world: RepairWorld, assignment_file: dict[int, str] | None = None) -> P
 
 def restore(world: RepairWorld, timeout: float = 5.0, **options: Any) -> repair_execute.Restored:
     return Repair(world.topology, timeout=timeout, request_timeout=1.0, **options).restore()
-
-
-def stop_node(world: RepairWorld, host: str) -> None:
-    node = world.nodes[host]
-    node.http.stop()
-    node.grpc.close()

@@ -11,11 +11,10 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan
 from tests.unit.helpers.repair_world import RepairWorld
 from tests.unit.module_utils.repair.repair_helpers import DB1_SHARDS, KEY, plan
 
-pytestmark = pytest.mark.usefixtures("short_waits")
 
-
-def test_an_assignment_file_replaces_a_missing_record(world: RepairWorld) -> None:
-    world.kv.clear()
+@pytest.mark.parametrize("keys", [{}, {KEY: ("{", 7)}], ids=["missing", "unreadable"])
+def test_an_assignment_file_replaces_a_missing_or_unreadable_record(world: RepairWorld, keys: dict[str, Any]) -> None:
+    world.kv = dict(keys)
     world.forget("db1")
     shards = repair_plan.parse_assignment(world.topology, {"0": "db1", "3": "192.0.2.21:%d" % world.nodes["db1"].grpc_port, "6": "db1"})
     assert plan(world, shards).lost == DB1_SHARDS and plan(world, shards).refusals == ()
@@ -28,7 +27,7 @@ def test_the_json_of_the_record_is_accepted_as_an_assignment_file(world: RepairW
 
 def test_an_assignment_file_overrides_the_record(world: RepairWorld) -> None:
     """Otherwise a wrong record couldn't be corrected."""
-    world.remember(shards={**world.home, 0: world.nodes["db2"].name})
+    world.write_record(shards={**world.home, 0: world.nodes["db2"].name})
     world.forget("db1")
     assert plan(world).lost[0] == "db2"
     assert plan(world, {0: world.nodes["db1"].name}).lost == DB1_SHARDS
@@ -53,10 +52,3 @@ def test_an_invalid_assignment_file_is_refused(world: RepairWorld, file_content:
     with pytest.raises(ValueError, match="the assignment") as refused:
         repair_plan.parse_assignment(world.topology, file_content)
     assert message in str(refused.value)
-
-
-def test_an_assignment_file_works_despite_an_unreadable_record(world: RepairWorld) -> None:
-    world.forget("db1")
-    world.kv[KEY] = ("{", 7)
-    shards = dict.fromkeys(DB1_SHARDS, world.nodes["db1"].name)
-    assert plan(world, shards).lost == DB1_SHARDS and plan(world, shards).refusals == ()

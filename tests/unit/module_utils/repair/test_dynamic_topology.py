@@ -4,12 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-import pytest
-
 from tests.unit.helpers.repair_world import RepairWorld
 from tests.unit.module_utils.repair.repair_helpers import plan, restore
-
-pytestmark = pytest.mark.usefixtures("short_waits")
 
 
 def test_a_lost_dynamic_shard_map_is_repaired_by_a_leadership_move(make_world: Callable[..., RepairWorld]) -> None:

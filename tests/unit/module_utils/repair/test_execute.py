@@ -16,9 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair import reop
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import NotRestored, Repair
 
 from tests.unit.helpers.repair_world import RepairWorld
-from tests.unit.module_utils.repair.repair_helpers import DB1_SHARDS, KEY, plan, restore, stop_node
-
-pytestmark = pytest.mark.usefixtures("short_waits")
+from tests.unit.module_utils.repair.repair_helpers import DB1_SHARDS, KEY, plan, restore
 
 TRANSFER = "/api/v1/transferLeader"
 UPDATE = "/api/v1/clusters/defaultCluster"
@@ -29,7 +27,7 @@ def test_lost_shards_are_restored_to_their_nodes(world: RepairWorld, hosts: tupl
     """The topology type is dynamic during the repair and static again afterwards."""
     lost = world.forget(*hosts)
     restored = restore(world)
-    assert world.whole and sorted(restored.shards) == sorted(lost) and restored.notes == ()
+    assert world.is_intact and sorted(restored.shards) == sorted(lost) and restored.notes == ()
     assert set(world.transfers) == {(shard, "", world.home[shard]) for shard in lost}
     assert world.topology_types[0] == "dynamic" and set(world.topology_types[1:]) == {"static"}
     assert world.moves == []
@@ -49,15 +47,15 @@ def test_a_repair_is_refused_until_the_required_nodes_are_restarted(world: Repai
     for host in plan(world).restart:
         world.restart(host)
     restore(world)
-    assert world.whole
+    assert world.is_intact
 
 
 @pytest.mark.parametrize("ignored_transfers", [1, 5, 17])
 def test_a_transfer_that_reports_success_without_effect_is_retried(world: RepairWorld, ignored_transfers: int) -> None:
     lost = world.forget("db1", "db2")
-    world.lies = ignored_transfers
+    world.ignored_transfers = ignored_transfers
     restore(world)
-    assert world.whole and len(world.transfers) >= len(lost) + ignored_transfers
+    assert world.is_intact and len(world.transfers) >= len(lost) + ignored_transfers
 
 
 def test_a_slowly_opening_shard_is_awaited_without_a_second_transfer(world: RepairWorld) -> None:
@@ -77,7 +75,7 @@ def test_a_slowly_opening_shard_is_awaited_without_a_second_transfer(world: Repa
 
 def test_a_repair_that_times_out_leaves_the_cluster_static(world: RepairWorld) -> None:
     world.forget("db1")
-    world.lies = 1000
+    world.ignored_transfers = 1000
     with pytest.raises(NotRestored, match=r"after \d+ s: shard 0 .* db1"):
         restore(world, timeout=0.3)
     assert (world.entry["TopologyType"], world.scheduler) == ("static", "static")
@@ -87,18 +85,28 @@ def test_a_repair_without_progress_fails_early(world: RepairWorld, monkeypatch: 
     """The dynamic window must not stay open for the whole timeout if nothing happens in it."""
     monkeypatch.setattr(reopening, "SLACK", -29.7)  # of the lock's 30 s
     world.forget("db1")
-    world.lies = 1000
+    world.ignored_transfers = 1000
     with pytest.raises(NotRestored, match="no progress"):
         restore(world, timeout=60)
     assert world.entry["TopologyType"] == "static"
 
 
-def test_a_node_that_restarts_during_the_window_gets_its_shards_back(world: RepairWorld) -> None:
-    """A node's first heartbeat during the window unmaps its shards, so the repair must watch more than the initially lost shards."""
+OBSTACLES: dict[str, Callable[[RepairWorld], object]] = {
+    # A node's first heartbeat during the window unmaps its shards, so the repair must watch more than the initially lost shards.
+    "another node restarts during the window": lambda w: w.hooks.update({TRANSFER: lambda: w.restart("db2")}),
+    "resets of the topology type are refused": lambda w: setattr(w, "refused_resets", 3),
+    "resets of the topology type are ignored": lambda w: setattr(w, "ignored_resets", 3),
+    # The lock is taken back. Otherwise every repair would wait for the locks to expire.
+    "the former process has a lock with time left": lambda w: w.hold_lock(0, "db1", 25),
+}
+
+
+@pytest.mark.parametrize("name", OBSTACLES)
+def test_a_repair_succeeds_despite_an_obstacle(world: RepairWorld, name: str) -> None:
     world.forget("db1")
-    world.hooks[TRANSFER] = lambda: world.restart("db2")
+    OBSTACLES[name](world)
     restore(world)
-    assert world.whole
+    assert world.is_intact
 
 
 @pytest.mark.parametrize("reports_scheduler", [True, False])
@@ -106,17 +114,17 @@ def test_a_node_that_restarts_during_the_window_gets_its_shards_back(world: Repa
 def test_a_leader_elected_during_the_window_is_deposed(world: RepairWorld, leader: str, reports_scheduler: bool) -> None:
     """It would run the dynamic scheduler permanently, even if the same member was re-elected."""
     world.forget("db1")
-    world.lies = 1000
-    world.scheduler_is_told = reports_scheduler
+    world.ignored_transfers = 1000
+    world.reports_scheduler = reports_scheduler
     world.hooks[TRANSFER] = lambda: world.elect(leader)
     with pytest.raises(NotRestored, match="leader changed") as failed:
         restore(world)
     assert "static scheduler" in str(failed.value)
     assert (world.entry["TopologyType"], world.scheduler) == ("static", "static")
     assert len(world.moves) == 1
-    world.lies = 0
+    world.ignored_transfers = 0
     restore(world)
-    assert world.whole
+    assert world.is_intact
 
 
 def test_a_leader_elected_as_the_last_shard_opens_is_also_deposed(world: RepairWorld) -> None:
@@ -154,7 +162,7 @@ def test_a_dynamic_leader_without_a_successor_is_reported_to_the_operator(world:
 def test_a_single_member_restarted_during_the_window_needs_another_restart(make_world: Callable[..., RepairWorld]) -> None:
     """Only the operator can restart it, so the error includes the command."""
     world = make_world(members=1)
-    world.remember()
+    world.write_record()
     world.forget("db1")
     world.hooks[TRANSFER] = lambda: world.elect("meta1")
     with pytest.raises(NotRestored, match="systemctl restart horaemeta"):
@@ -162,23 +170,14 @@ def test_a_single_member_restarted_during_the_window_needs_another_restart(make_
     assert world.entry["TopologyType"] == "static"
 
 
-@pytest.mark.parametrize("failure_mode", ["refused", "ignored"])
-def test_resetting_the_topology_type_is_retried_until_it_takes_effect(world: RepairWorld, failure_mode: str) -> None:
-    """One failed or ignored request must not leave the cluster dynamic."""
-    world.forget("db1")
-    setattr(world, failure_mode, 3)
-    restore(world)
-    assert world.whole
-
-
 def test_a_failure_to_reset_the_topology_type_is_reported(world: RepairWorld) -> None:
     world.forget("db1")
-    world.refused = 10000
+    world.refused_resets = 10000
     with pytest.raises(NotRestored, match="dynamic.*horaedb.cluster.repair"):
         restore(world)
-    world.refused = 0
+    world.refused_resets = 0
     restore(world)
-    assert world.whole
+    assert world.is_intact
 
 
 @pytest.mark.parametrize("signal_number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
@@ -186,12 +185,12 @@ def test_a_failure_to_reset_the_topology_type_is_reported(world: RepairWorld) ->
 def test_a_signal_ends_the_window_but_the_topology_type_is_reset(world: RepairWorld, path: str, signal_number: signal.Signals) -> None:
     """A stopped playbook must not leave the cluster dynamic."""
     world.forget("db1")
-    world.lies = 1000
+    world.ignored_transfers = 1000
     before = signal.getsignal(signal_number)
 
     def signal_twice() -> None:
         # The second signal arrives during the reset, before the reset has taken effect.
-        world.refused = 2
+        world.refused_resets = 2
         world.hooks[UPDATE] = lambda: os.kill(os.getpid(), signal_number)
         os.kill(os.getpid(), signal_number)
 
@@ -243,11 +242,11 @@ def test_a_repair_killed_anywhere_is_completed_by_the_next_one(
         if event == "opened after the last poll":
             world.nodes["db1"].shards.update(dict.fromkeys(DB1_SHARDS, "Ready"))
         next_repair = Repair(world.topology, timeout=5.0, request_timeout=1.0)
-        next_repair.end_cut_off()
+        next_repair.end_interrupted()
         for host in next_repair.plan()[1].restart:
             world.restart(host)
         next_repair.restore()
-        assert world.whole, "killed at %d" % killed_at
+        assert world.is_intact, "killed at %d" % killed_at
     # Set dynamic, three transfers, set static: two kill points each.
     assert killed_at > 10
 
@@ -256,7 +255,7 @@ def test_an_interrupted_repair_is_reported_and_ended_before_any_refusal(world: R
     """The topology type must be reset even if another problem prevents the repair."""
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
-    stop_node(world, "db1")
+    world.nodes["db1"].stop()
     planned = plan(world)
     assert planned.dynamic_left and "interrupted" in planned.lines(world.topology)[0]
     with pytest.raises(NotRestored, match="HoraeDB on db1 first"):
@@ -268,15 +267,15 @@ def test_a_dynamic_scheduler_left_by_an_interrupted_repair_is_stopped(world: Rep
     """The topology type can be static again while the leader still runs the dynamic scheduler."""
     world.scheduler = "dynamic"
     next_repair = Repair(world.topology, request_timeout=1.0)
-    assert next_repair.plan()[1].dynamic_left and next_repair.end_cut_off()
-    assert world.whole and world.moves == [("meta1", "meta2")]
+    assert next_repair.plan()[1].dynamic_left and next_repair.end_interrupted()
+    assert world.is_intact and world.moves == [("meta1", "meta2")]
     assert not next_repair.plan()[1].pending
 
 
 def test_a_dynamic_scheduler_that_is_detected_late_fails_the_repair(world: RepairWorld, monkeypatch: pytest.MonkeyPatch) -> None:
     """If HoraeMeta was briefly unreachable, the repair must not succeed while shards keep moving away from their data."""
     world.scheduler = "dynamic"
-    monkeypatch.setattr(Repair, "end_cut_off", lambda _repair: False)
+    monkeypatch.setattr(Repair, "end_interrupted", lambda _repair: False)
     with pytest.raises(NotRestored, match="left the topology type dynamic"):
         restore(world)
 
@@ -286,9 +285,9 @@ def test_a_leader_with_an_unknown_scheduler_is_deposed_after_an_interrupted_repa
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
     world.elect("meta2")
-    world.scheduler_is_told = False
+    world.reports_scheduler = False
     restore(world)
-    assert world.whole
+    assert world.is_intact
 
 
 def test_an_interrupted_repair_without_a_record_completes_with_the_assignment_file(world: RepairWorld) -> None:
@@ -297,7 +296,7 @@ def test_an_interrupted_repair_without_a_record_completes_with_the_assignment_fi
     world.forget("db1")
     world.entry["TopologyType"] = "dynamic"
     restore(world, requested=dict.fromkeys(DB1_SHARDS, world.nodes["db1"].name))
-    assert world.whole
+    assert world.is_intact
 
 
 @pytest.mark.parametrize(
@@ -317,12 +316,4 @@ def test_a_shard_is_skipped_while_its_lock_cannot_be_taken(world: RepairWorld, h
     assert {shard for shard, _old, _new in world.transfers} == {3, 6}
     world.kv = {key: value for key, value in world.kv.items() if key == KEY}
     restore(world)
-    assert world.whole
-
-
-def test_a_lock_with_time_left_is_taken_back(world: RepairWorld) -> None:
-    """Otherwise every repair would wait for the locks to expire."""
-    world.forget("db1")
-    world.hold_lock(0, "db1", 25)
-    restore(world)
-    assert world.whole
+    assert world.is_intact

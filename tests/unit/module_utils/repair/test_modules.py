@@ -2,35 +2,21 @@
 
 from __future__ import annotations
 
-import json
-import pathlib
-from collections.abc import Callable
-from typing import Any
+from functools import partial
 
 import pytest
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.horaedb.cluster.plugins.modules import shard_assignment, shard_evidence
 
-from tests.unit.helpers.repair_world import RepairWorld
 from tests.unit.module_utils.repair.repair_helpers import DISKS
-
-pytestmark = pytest.mark.usefixtures("short_waits")
+from tests.unit.modules.module_calls import call_module
 
 
 @pytest.fixture
-def run_module(capsys: pytest.CaptureFixture[str], world: RepairWorld) -> Callable[..., dict[str, Any]]:
-    def execute(check_mode: bool = False, module: Any = shard_assignment, **options: Any) -> dict[str, Any]:
-        common = {"topology": world.topology.to_dict(), "request_timeout": 1.0} if module is shard_assignment else {}
-        with patch_module_args({**common, "_ansible_check_mode": check_mode, **options}), pytest.raises(SystemExit) as exit_info:
-            module.main()
-        result: dict[str, Any] = json.loads(capsys.readouterr().out)
-        assert bool(result.get("failed")) == bool(exit_info.value.code)
-        return result
-
-    return execute
+def run_module(capsys, world):
+    return partial(call_module, capsys, shard_assignment, topology=world.topology.to_dict(), request_timeout=1.0)
 
 
-def test_the_default_state_reports_the_plan_and_changes_nothing(world: RepairWorld, run_module: Callable[..., dict[str, Any]]) -> None:
+def test_the_default_state_reports_the_plan_and_changes_nothing(world, run_module):
     """It succeeds even if a repair would be refused."""
     world.forget("db1", serving=True)
     world.members["meta3"].stop()
@@ -43,7 +29,7 @@ def test_the_default_state_reports_the_plan_and_changes_nothing(world: RepairWor
 
 
 @pytest.mark.parametrize("check_mode", [True, False])
-def test_state_restored_repairs_once_and_shows_a_diff(world: RepairWorld, run_module: Callable[..., dict[str, Any]], check_mode: bool) -> None:
+def test_state_restored_repairs_once_and_shows_a_diff(world, run_module, check_mode):
     """Check mode must change nothing and report the same result as a real run."""
     world.forget("db1")
     before = list(world.view)
@@ -51,7 +37,7 @@ def test_state_restored_repairs_once_and_shows_a_diff(world: RepairWorld, run_mo
     assert result["changed"] and result["restored"] == {"0": "db1", "3": "db1", "6": "db1"}
     assert "shard 0" not in result["diff"]["before"] and "shard 0: 192.0.2.21" in result["diff"]["after"]
     assert result["diff"]["after"].startswith("topology type: static\nshard 0")
-    assert world.view == before if check_mode else world.whole
+    assert world.view == before if check_mode else world.is_intact
     assert check_mode == (world.topology_types == [])
     if not check_mode:
         second_result = run_module(state="restored")
@@ -59,7 +45,7 @@ def test_state_restored_repairs_once_and_shows_a_diff(world: RepairWorld, run_mo
 
 
 @pytest.mark.parametrize("check_mode", [True, False])
-def test_state_static_only_resets_the_topology_type(world: RepairWorld, run_module: Callable[..., dict[str, Any]], check_mode: bool) -> None:
+def test_state_static_only_resets_the_topology_type(world, run_module, check_mode):
     """The topology type can be reset without a repair."""
     world.forget("db1")
     assert not run_module(check_mode, state="static")["changed"]
@@ -71,7 +57,7 @@ def test_state_static_only_resets_the_topology_type(world: RepairWorld, run_modu
     assert world.transfers == []
 
 
-def test_refusals_and_invalid_options_fail_the_module_with_a_message(world: RepairWorld, run_module: Callable[..., dict[str, Any]]) -> None:
+def test_refusals_and_invalid_options_fail_the_module_with_a_message(world, run_module):
     world.forget("db1")
     world.kv.clear()
     for check_mode in (True, False):
@@ -80,7 +66,7 @@ def test_refusals_and_invalid_options_fail_the_module_with_a_message(world: Repa
     assert "option evidence" in run_module(evidence={"db1": "all"})["msg"]
 
 
-def test_evidence_is_used_only_when_it_is_sure_and_accepted(world: RepairWorld, run_module: Callable[..., dict[str, Any]]) -> None:
+def test_evidence_is_used_only_when_it_is_sure_and_accepted(world, run_module):
     world.kv.clear()
     world.forget("db1")
     for options in ({"evidence": DISKS}, {"evidence": {"db1": [0, 3, 6]}, "from_evidence": True}):
@@ -89,11 +75,11 @@ def test_evidence_is_used_only_when_it_is_sure_and_accepted(world: RepairWorld, 
     result = run_module(state="planned", evidence=DISKS)
     assert result["unplaced"] == [0, 3, 6] and result["proposal"]["sure"] and "proposal (sure):" in result["plan"]
     assert run_module(state="restored", evidence=DISKS, from_evidence=True)["restored"] == {"0": "db1", "3": "db1", "6": "db1"}
-    assert world.whole
+    assert world.is_intact
 
 
 @pytest.mark.parametrize("check_mode", [True, False])
-def test_an_assignment_file_that_contradicts_the_disks_is_refused(world: RepairWorld, run_module: Callable[..., dict[str, Any]], check_mode: bool) -> None:
+def test_an_assignment_file_that_contradicts_the_disks_is_refused(world, run_module, check_mode):
     """A wrong horaedb_assignment_file would open a shard on a node without its tables, and HoraeMeta would then forget them."""
     world.kv.clear()
     world.forget("db1")
@@ -106,9 +92,7 @@ def test_an_assignment_file_that_contradicts_the_disks_is_refused(world: RepairW
         assert run_module(shards=wrong_options["shards"], evidence=evidence)["refusals"] == []
 
 
-def test_shard_evidence_lists_the_shards_on_disk_or_reports_the_error(
-    world: RepairWorld, run_module: Callable[..., dict[str, Any]], tmp_path: pathlib.Path
-) -> None:
+def test_shard_evidence_lists_the_shards_on_disk_or_reports_the_error(world, capsys, tmp_path):
     """It must read the host's WAL directory, and must not treat an unreadable directory as empty."""
     (tmp_path / "wal" / "3").mkdir(parents=True)
     (tmp_path / "wal" / "3" / "1.log").write_text("x")
@@ -116,12 +100,12 @@ def test_shard_evidence_lists_the_shards_on_disk_or_reports_the_error(
     for node in topology["nodes"]:
         node["wal_dir"] = str(tmp_path)
     topology["nodes"][1]["wal"] = "Kafka"
-    assert run_module(module=shard_evidence, topology=topology, host="db1")["shards"] == [3]
-    assert run_module(module=shard_evidence, paths=[str(tmp_path)])["found"] == {"3": [str(tmp_path / "wal" / "3")]}
-    assert "db2 has the type Kafka" in run_module(module=shard_evidence, topology=topology, host="db2")["msg"]
-    assert "no data node" in run_module(module=shard_evidence, topology=topology, host="meta1")["msg"]
-    missing = run_module(module=shard_evidence, paths=["%s/none" % tmp_path])
+    assert call_module(capsys, shard_evidence, topology=topology, host="db1")["shards"] == [3]
+    assert call_module(capsys, shard_evidence, paths=[str(tmp_path)])["found"] == {"3": [str(tmp_path / "wal" / "3")]}
+    assert "db2 has the type Kafka" in call_module(capsys, shard_evidence, topology=topology, host="db2")["msg"]
+    assert "no data node" in call_module(capsys, shard_evidence, topology=topology, host="meta1")["msg"]
+    missing = call_module(capsys, shard_evidence, paths=["%s/none" % tmp_path])
     assert "no data directory %s/none" % tmp_path in missing["msg"] and missing["kind"] == "disk.empty"
     # An unreadable path must not count as empty: replace_disk.yml gives up the data that it doesn't find.
     (tmp_path / "file").write_text("")
-    assert run_module(module=shard_evidence, paths=["%s/file" % tmp_path])["kind"] == "disk.unreadable"
+    assert call_module(capsys, shard_evidence, paths=["%s/file" % tmp_path])["kind"] == "disk.unreadable"

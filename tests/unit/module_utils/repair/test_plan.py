@@ -10,9 +10,7 @@ from ansible_collections.horaedb.cluster.plugins.filter.cluster import FilterMod
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import NotRestored, Repair
 
 from tests.unit.helpers.repair_world import RepairWorld
-from tests.unit.module_utils.repair.repair_helpers import DB1_SHARDS, KEY, plan, restore, stop_node
-
-pytestmark = pytest.mark.usefixtures("short_waits")
+from tests.unit.module_utils.repair.repair_helpers import DB1_SHARDS, KEY, plan, restore
 
 
 def test_a_healthy_cluster_needs_no_repair(world: RepairWorld) -> None:
@@ -60,17 +58,17 @@ REFUSAL_CASES: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
     "no record": (lambda w: w.kv.clear(), ["record", "doesn't exist", "-e horaedb_assignment_file"]),
     "a record that can't be read": (lambda w: w.kv.update({KEY: ("{", 7)}), ["record", "can't be read"]),
     "the record lacks a lost shard": (
-        lambda w: w.remember(shards={s: n for s, n in w.home.items() if s != 3}),
+        lambda w: w.write_record(shards={s: n for s, n in w.home.items() if s != 3}),
         ["shard 3 is mapped to no data node", "doesn't contain it"],
     ),
-    "the owner is down": (lambda w: stop_node(w, "db1"), ["data node db1", "doesn't answer", "HoraeDB on db1 first"]),
+    "the owner is down": (lambda w: w.nodes["db1"].stop(), ["data node db1", "doesn't answer", "HoraeDB on db1 first"]),
     "the owner's gRPC port is closed": (lambda w: w.nodes["db1"].grpc.close(), ["db1", "isn't serving"]),
     "the owner reports invalid shards": (
         lambda w: setattr(w.nodes["db1"], "shards", {0: "x", "y": "z"}),
         ["data node db1", "doesn't report its shards"],
     ),
     "the owner isn't in the inventory": (
-        lambda w: w.remember(shards={**w.home, 0: "192.0.2.99:8831"}),
+        lambda w: w.write_record(shards={**w.home, 0: "192.0.2.99:8831"}),
         ["192.0.2.99:8831", "group horaedb"],
     ),
     "another shard is mapped elsewhere": (
@@ -87,7 +85,7 @@ REFUSAL_CASES: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
         ["dynamic, the inventory has static", "horaemeta_topology_type"],
     ),
     "dynamic in the record too": (
-        lambda w: (w.entry.update(TopologyType="dynamic"), w.remember(topology_type="dynamic")),
+        lambda w: (w.entry.update(TopologyType="dynamic"), w.write_record(topology_type="dynamic")),
         ["dynamic, the inventory has static"],
     ),
 }
@@ -121,7 +119,7 @@ def test_planning_waits_until_the_leader_has_loaded_its_clusters(world: RepairWo
     timer.start()
     _observation, planned = Repair(world.topology, request_timeout=1.0).plan()
     timer.join()
-    assert planned.refusals == () and not planned.pending and "db1" in (planned.kept or {})
+    assert planned.refusals == () and not planned.pending and "db1" in planned.kept
 
 
 def test_a_repair_is_planned_on_one_host_and_only_if_needed() -> None:
