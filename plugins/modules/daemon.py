@@ -184,12 +184,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of
-from ansible_collections.horaedb.cluster.plugins.module_utils.service import lock as service_lock
-from ansible_collections.horaedb.cluster.plugins.module_utils.service import (
-    options,
-    run,
-    spec,
-)
+from ansible_collections.horaedb.cluster.plugins.module_utils.service import lock, options, run, spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import TargetHost
 
 
@@ -219,9 +214,9 @@ def locked_run(module: AnsibleModule) -> dict:
     if os.geteuid() != 0:
         raise spec.Refused("the daemon can only be managed by root: set become to true for this host.")
     params = module.params
-    lock = spec.Layout(params["name"], spec.root_of(params)).lock
+    lock_path = spec.Layout(params["name"], spec.root_of(params)).lock
     create = not module.check_mode and params["state"] not in ("stopped", "absent")
-    with service_lock.locked(lock, params["lock_timeout"], create=create, trace=not module.check_mode):
+    with lock.locked(lock_path, params["lock_timeout"], create=create, trace=not module.check_mode):
         return run.run(TargetHost(module), params, module.check_mode, module._diff)
 
 

@@ -88,21 +88,12 @@ shards:
   elements: int
 """
 
-
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of, wrong_option
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables, TablesUnknown
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.table_agreement import TableAgreement
-
-
-def agreed(module: AnsibleModule, topology: Topology) -> dict:
-    params = module.params
-    agreement = TableAgreement(topology, params["host"], params["log"], params["request_timeout"])
-    names, restart = agreement.reconcile(params["consent"], params["metadata_age"], module.check_mode)
-    return {"changed": bool(names), "tables": names, "shards": [], "restart": restart}
 
 
 def main() -> None:
@@ -121,9 +112,12 @@ def main() -> None:
     params = module.params
     forget = params["state"] == "forgotten" and not module.check_mode
     try:
+        topology = options.topology_of(params)
         if params["state"] == "agreed":
-            module.exit_json(**agreed(module, options.topology_of(params)))
-        tables = NodeTables(options.topology_of(params), params["host"], params["request_timeout"])
+            agreement = TableAgreement(topology, params["host"], params["log"], params["request_timeout"])
+            missing, restart = agreement.reconcile(params["consent"], params["metadata_age"], module.check_mode)
+            module.exit_json(changed=bool(missing), tables=missing, shards=[], restart=restart)
+        tables = NodeTables(topology, params["host"], params["request_timeout"])
         names = tables.forget() if forget else tables.names()
     except ValueError as error:
         module.fail_json(**wrong_option(error))

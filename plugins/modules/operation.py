@@ -175,7 +175,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.operation_
 
 FREE = "The cluster's lock is free."
 TAKEN_OVER = "Another run has taken over the cluster's lock. Wait until it ends."
-UNREACHED = (
+JOURNAL_UNREACHABLE = (
     "The journal couldn't be written: %s. If the lock still exists, the next run from this controller takes it over. For other controllers it expires "
     "%d minutes after its last step."
 )
@@ -206,7 +206,7 @@ def renew_or_release_lock(module: AnsibleModule, topology: Topology, operation: 
     params = module.params
     result = {"operation": operation.to_dict(), "msg": "check mode writes nothing"}
     if module.check_mode:
-        return dict(result, msg=ending(operation, params, "")) if params["result"] != journal.OK else result
+        return dict(result, msg=closing_message(operation, params, "")) if params["result"] != journal.OK else result
     lock = OperationLock(topology, params["request_timeout"], clock)
     if params["state"] == "step":
         lock.renew_lock(operation, params["name"], params["ttl"])
@@ -215,10 +215,10 @@ def renew_or_release_lock(module: AnsibleModule, topology: Topology, operation: 
         lock.release_unused_lock(operation)
         return dict(result, msg="%s was refused" % operation.what)
     free = lock.release_lock(operation, params["result"], params["reason"], params["before"], params["after"])
-    return dict(result, msg=ending(operation, params, FREE if free else TAKEN_OVER))
+    return dict(result, msg=closing_message(operation, params, FREE if free else TAKEN_OVER))
 
 
-def ending(operation: Operation, params: dict, lock_message: str) -> str:
+def closing_message(operation: Operation, params: dict, lock_message: str) -> str:
     if params["result"] == journal.OK:
         return "%s is done" % operation.what
     return journal.epilogue(operation, params["reason"], params["before"], params["after"], lock_message)
@@ -261,7 +261,7 @@ def main() -> None:
         if params["result"] == journal.OK:
             module.fail_json(**result_of(error, "the lock and the journal in the cluster's etcd can't be reached: %s"))
         # The cause of the failure may also prevent this record.
-        result = {"changed": False, "msg": ending(operation, params, UNREACHED % (error, params["ttl"] // 60))}
+        result = {"changed": False, "msg": closing_message(operation, params, JOURNAL_UNREACHABLE % (error, params["ttl"] // 60))}
     module.exit_json(**{"changed": not module.check_mode, **result})
 
 

@@ -77,7 +77,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import resu
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 
 
-def folders(params: dict) -> list:
+def wal_directories(params: dict) -> list:
     """Return the WAL directories to read. Raises ValueError."""
     if params["paths"] is not None:
         return params["paths"]
@@ -100,7 +100,7 @@ def main() -> None:
     )
     paths_by_shard = {}
     try:
-        for folder in folders(module.params):
+        for folder in wal_directories(module.params):
             for shard, paths in disk_shards.on_disk(folder).items():
                 paths_by_shard.setdefault(shard, []).extend(paths)
     except ValueError as error:

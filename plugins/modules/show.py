@@ -20,18 +20,12 @@ options:
     description: The text to print.
     type: str
     required: true
+extends_documentation_fragment:
+  - horaedb.cluster.attributes
+  - horaedb.cluster.attributes.read_only
 attributes:
   action:
     description: Runs on the controller.
-    support: full
-  check_mode:
-    description: Prints the text in check mode, too.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
-  idempotent:
-    description: It changes nothing.
     support: full
   platform:
     description: The controller may be any POSIX system.

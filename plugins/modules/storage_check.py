@@ -156,7 +156,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.storage import dir
 QUIET = {"invocation": {}}
 
 
-def remote(table: dict, *local: str) -> bool:
+def is_remote(table: dict, *local: str) -> bool:
     return bool(table.get("type")) and table["type"] not in local
 
 
@@ -164,16 +164,16 @@ def check_storage(module: AnsibleModule) -> dict:
     store, wal, timeout = module.params["object_store"] or {}, module.params["wal"] or {}, module.params["timeout"]
     storage = {"store": "", "wal": "", "holds": None, "owner": None, "topics": None, "kafka": None}
     findings = []
-    if remote(store, "Local"):
+    if is_remote(store, "Local"):
         store_result = object_store_checks.attempt(store, module.params["environment"] or {}, not module.check_mode, timeout)
         findings += store_result.findings
         storage.update(store=object_store_checks.place_of(store), holds=store_result.holds, owner=store_result.owner)
-    if remote(wal, "Local", "RocksDB"):
+    if is_remote(wal, "Local", "RocksDB"):
         wal_result = wal_checks.attempt(wal, timeout)
         findings += wal_result.findings
         storage.update(wal=wal_checks.place_of(wal), topics=wal_result.topics, kafka=wal_result.kafka)
     for table, name in ((store, "horaedb_object_store.data_dir"), (wal, "horaedb_wal.data_dir")):
-        if table.get("data_dir") and not remote(table, "Local", "RocksDB"):
+        if table.get("data_dir") and not is_remote(table, "Local", "RocksDB"):
             findings += directory_checks.attempt(str(table["data_dir"]), name)
     return dict(storage, findings=[finding.to_dict() for finding in findings])
 
