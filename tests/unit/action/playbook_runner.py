@@ -94,6 +94,12 @@ def topology_check_task(name: str = "checked", **options: Any) -> dict[str, Any]
     return {"horaedb.cluster.topology_check": {"live": False, **options}, "register": name, "run_once": True}
 
 
+def host_state(host: str, **changes: Any) -> dict[str, Any]:
+    """Return a result of host_check for a host without data."""
+    system = {"uid": 0, "architecture": "", "machine": "", "boot": "", "systemd": 252, "python": [3, 11]}
+    return {"host": host, **system, "member_holds": False, "node_holds": False, "runs": {}, **changes}
+
+
 GROUPS = {"horaemeta": hosts(11, "m1", "m2", "m3"), "horaedb": hosts(21, "d1", "d2", "d3")}
 # One host per group: a second name for this machine would be a finding.
 TWO_HOSTS = {"horaemeta": hosts(11, "m1", horaemeta_binary="/usr/bin/python3"), "horaedb": hosts(21, "d1", horaedb_binary="/usr/bin/python3")}

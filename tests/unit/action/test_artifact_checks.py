@@ -7,7 +7,7 @@ import pathlib
 
 import pytest
 
-from tests.unit.action.playbook_runner import Play, hosts, topology_check_task
+from tests.unit.action.playbook_runner import Play, host_state, hosts, topology_check_task
 
 
 def test_invalid_binary_sources_of_all_hosts_are_reported_together(play: Play) -> None:
@@ -43,17 +43,15 @@ def test_a_file_that_is_not_the_daemon_program_is_refused(play: Play, tmp_path: 
 def test_a_program_for_another_architecture_is_refused(play: Play, tmp_path: pathlib.Path) -> None:
     (tmp_path / "arm").write_bytes(b"\x7fELF" + bytes(14) + b"\xb7\0" + bytes(1 << 20))
     groups = {"horaemeta": hosts(11, "m1", horaemeta_binary="/usr/bin/python3"), "horaedb": hosts(21, "d1", "d2", "d3", horaedb_binary=str(tmp_path / "arm"))}
-    base_state = {"uid": 0, "machine": "", "boot": "", "systemd": 252, "python": [3, 11], "member_holds": False, "node_holds": False, "runs": {}}
-    states = {host: {**base_state, "host": host, "architecture": machine} for host, machine in (("d1", "x86_64"), ("d2", "aarch64"))}
+    states = {host: host_state(host, architecture=machine) for host, machine in (("d1", "x86_64"), ("d2", "aarch64"))}
     run = play(groups, [{"hosts": "all", "tasks": [topology_check_task(deploy=True, states=states)]}])
     run.refused(("[artifact.binary] d1: ", "aarch64", "x86_64", "horaedb_binary"))
 
 
 def test_a_program_that_needs_a_newer_glibc_is_refused(play: Play) -> None:
     groups = {"horaemeta": hosts(11, "m1", horaemeta_binary="/usr/bin/python3"), "horaedb": hosts(21, "d1", "d2", "d3", horaedb_binary="/usr/bin/python3")}
-    base_state = {"uid": 0, "machine": "", "boot": "", "systemd": 252, "python": [3, 11], "member_holds": False, "node_holds": False, "runs": {}}
     versions = {"d1": [2, 2], "d2": [9, 0], "d3": []}
-    states = {host: {**base_state, "host": host, "architecture": os.uname().machine, "glibc": version} for host, version in versions.items()}
+    states = {host: host_state(host, architecture=os.uname().machine, glibc=version) for host, version in versions.items()}
     run = play(groups, [{"hosts": "all", "tasks": [topology_check_task(deploy=True, states=states)]}])
     run.refused(("[artifact.binary] d1: /usr/bin/python3", "glibc", "2.2", "horaedb_binary"))
     assert "d2: /usr/bin/python3" not in run.text and "d3: /usr/bin/python3" not in run.text

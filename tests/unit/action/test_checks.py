@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberStatus, NodeStatus, Observation
 
-from tests.unit.action.playbook_runner import GROUPS, ROOT, TWO_HOSTS, Play, ansible, hosts, topology_check_task
+from tests.unit.action.playbook_runner import GROUPS, ROOT, TWO_HOSTS, Play, ansible, host_state, hosts, topology_check_task
 
 
 def test_all_findings_are_reported_together_with_custom_group_names(play: Play) -> None:
@@ -171,28 +171,24 @@ def test_invalid_role_variables_of_all_play_hosts_are_refused_together(play: Pla
     ]
 
 
-@pytest.mark.parametrize("repair", [False, True])
-def test_a_pending_user_or_directory_change_does_not_block_a_repair(play: Play, repair: bool) -> None:
-    """Forgotten shards must be repairable even if the inventory already has another user or directory."""
-    base_state = {"uid": 0, "architecture": "", "machine": "", "boot": "", "systemd": 252, "python": [3, 11], "member_holds": True, "node_holds": True}
-    runs = {"horaedb": {"user": "tsdb", "analytic.wal.type": "Local", "analytic.wal.data_dir": "/srv/horaedb"}}
-    states = {"m1": {**base_state, "host": "m1", "runs": {}}, "d1": {**base_state, "host": "d1", "runs": runs}}
+@pytest.mark.parametrize(
+    ("options", "store_type", "findings"),
+    [
+        pytest.param({}, None, ["[live.user] d1: ", "[live.data-place] d1: "], id="an ordinary run refuses the change"),
+        pytest.param({"repair": True}, None, [], id="the change doesn't block a repair"),
+        pytest.param({"moved": ["m1", "d1"]}, "Local", [], id="a move may change the directory"),
+        pytest.param({"moved": ["m1", "d1"]}, "S3", ["[live.data-place] d1: "], id="a move may not change the storage type"),
+    ],
+)
+def test_a_pending_change_of_user_and_directory(play: Play, options: dict[str, Any], store_type: str | None, findings: list[str]) -> None:
+    running = {"user": "tsdb", "analytic.wal.type": "Local", "analytic.wal.data_dir": "/srv/a"}
+    if store_type:
+        running.update({"analytic.storage.object_store.type": store_type, "analytic.storage.object_store.data_dir": "/srv/a"})
+    has_data = {"member_holds": True, "node_holds": True}
+    states = {"m1": host_state("m1", **has_data), "d1": host_state("d1", runs={"horaedb": running}, **has_data)}
     acquired = {"observation": Observation((MemberStatus("m1"),), (NodeStatus("d1"),)).to_dict(), "operation": None}
-    run = play(TWO_HOSTS, [{"hosts": "all", "tasks": [topology_check_task(live=True, acquired_lock=acquired, states=states, repair=repair)]}])
-    if repair:
-        assert run.code == 0, run.text
+    run = play(TWO_HOSTS, [{"hosts": "all", "tasks": [topology_check_task(live=True, acquired_lock=acquired, states=states, **options)]}])
+    if findings:
+        run.refused(*findings)
     else:
-        run.refused("[live.user] d1: ", "[live.data-place] d1: ")
-
-
-@pytest.mark.parametrize(("store_type", "is_accepted"), [("Local", True), ("S3", False)])
-def test_a_move_may_change_the_directory_but_not_the_storage_type(play: Play, store_type: str, is_accepted: bool) -> None:
-    base_state = {"uid": 0, "architecture": "", "machine": "", "boot": "", "systemd": 252, "python": [3, 11], "member_holds": True, "node_holds": True}
-    runs = {"user": "tsdb", "analytic.wal.type": "Local", "analytic.wal.data_dir": "/srv/a"}
-    runs.update({"analytic.storage.object_store.type": store_type, "analytic.storage.object_store.data_dir": "/srv/a"})
-    states = {"m1": {**base_state, "host": "m1", "runs": {}}, "d1": {**base_state, "host": "d1", "runs": {"horaedb": runs}}}
-    acquired = {"observation": Observation((MemberStatus("m1"),), (NodeStatus("d1"),)).to_dict(), "operation": None}
-    run = play(TWO_HOSTS, [{"hosts": "all", "tasks": [topology_check_task(live=True, acquired_lock=acquired, states=states, moved=["m1", "d1"])]}])
-    assert (run.code == 0) == is_accepted, run.text
-    if not is_accepted:
-        run.refused("[live.data-place] d1: ")
+        assert run.code == 0, run.text

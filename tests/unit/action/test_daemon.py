@@ -10,29 +10,28 @@ import pathlib
 import select
 import subprocess
 import sys
+from types import SimpleNamespace
 from typing import Any, Dict, List
 
 import pytest
+from ansible.module_utils.testing import patch_module_args
 from ansible_collections.horaedb.cluster.plugins.action.daemon import ActionModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+from ansible_collections.horaedb.cluster.plugins.modules import daemon
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import compression
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 
 from tests.support.oci import docker_archive
 
 UNCHANGED = {"changed": False, "steps": [], "invocation": {"module_args": {"configs": "canary"}}}
-
-
-class FakeShell:
-    tmpdir = None
-
-    def join_path(self, *parts: str) -> str:
-        return "/".join(parts)
+NEEDS_BINARY = {"needs": ["binary"], "packages": []}
+NEEDS_PACKAGE = {"needs": ["packages"], "packages": ["x"]}
+PACKAGED = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
 
 
 class FakeConnection:
-    _shell = FakeShell()
+    _shell = SimpleNamespace(tmpdir=None, join_path=os.path.join)
     ssh_args = None
 
     def get_option(self, name):
@@ -60,7 +59,8 @@ class FakeHostAction(ActionModule):
     def __init__(self, args: Dict[str, Any], module_results: List[Dict[str, Any]], packages: Any = None) -> None:
         self._task = FakeTask(args)
         self._connection = FakeConnection()
-        self._play_context = self._loader = self._templar = None
+        self._play_context = self._loader = None
+        self._templar = SimpleNamespace(template=lambda value: value)
         self._shared_loader_obj = packages
         self.module_results = module_results
         self.executed: List[Dict[str, Any]] = []
@@ -71,11 +71,11 @@ class FakeHostAction(ActionModule):
     def _remote_file_exists(self, path: str) -> bool:
         return path in self._shared_loader_obj.provided
 
-    def _low_level_execute_command(self, command: str, **_options: Any) -> Dict[str, Any]:  # type: ignore[override]
+    def _low_level_execute_command(self, command: str, **_options: Any) -> Dict[str, Any]:
         self.commands.append(command)
         return {"stdout": "output without markers"}
 
-    def _execute_module(self, module_args: Dict[str, Any], task_vars: Dict[str, Any], **_options: Any) -> Dict[str, Any]:  # type: ignore[override]
+    def _execute_module(self, module_args: Dict[str, Any], task_vars: Dict[str, Any], **_options: Any) -> Dict[str, Any]:
         self.executed.append(dict(module_args))
         self.task_vars.append(task_vars)
         return dict(self.module_results[len(self.executed) - 1])
@@ -83,13 +83,13 @@ class FakeHostAction(ActionModule):
     def _find_needle(self, _folder: str, name: str) -> str:
         return name
 
-    def _make_tmp_path(self) -> str:  # type: ignore[override]
+    def _make_tmp_path(self) -> str:
         return "/tmp/ansible"
 
     def _transfer_file(self, local: str, remote: str) -> None:
         self.transfers.append("%s -> %s" % (local, remote))
 
-    def _fixup_perms2(self, _paths: Any) -> None:  # type: ignore[override]
+    def _fixup_perms2(self, _paths: Any) -> None:
         pass
 
 
@@ -116,18 +116,18 @@ class FakeInstaller:
 
 
 @pytest.fixture(autouse=True)
-def isolated_cache(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+def isolated_cache(monkeypatch, tmp_path):
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
 
 
 @pytest.fixture
-def program(tmp_path: pathlib.Path) -> pathlib.Path:
+def program(tmp_path):
     path = tmp_path / "tinyd"
     path.write_text("program")
     return path
 
 
-def test_a_run_without_changes_executes_the_module_once(program: pathlib.Path) -> None:
+def test_a_run_without_changes_executes_the_module_once(program):
     action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [UNCHANGED])
     assert action.run(task_vars={}) == {"changed": False, "steps": []}
     assert len(action.executed) == 1 and action.transfers == []
@@ -135,8 +135,8 @@ def test_a_run_without_changes_executes_the_module_once(program: pathlib.Path) -
     assert action.executed[0]["binary"] == {"name": "tinyd", "src": str(program), "checksum": "sha256:" + sha256, "size": 7}
 
 
-def test_a_binary_is_sent_only_when_the_host_needs_it(program: pathlib.Path) -> None:
-    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, dict(UNCHANGED, changed=True)])
+def test_a_binary_is_sent_only_when_the_host_needs_it(program):
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [NEEDS_BINARY, dict(UNCHANGED, changed=True)])
     assert action.run(task_vars={})["changed"] is True
     assert action.transfers == ["%s -> /tmp/ansible/binary" % program]
     assert [call["binary"].get("path") for call in action.executed] == [None, "/tmp/ansible/binary"]
@@ -148,7 +148,7 @@ def test_a_binary_is_sent_only_when_the_host_needs_it(program: pathlib.Path) -> 
 )
 def test_a_binary_is_compressed_only_if_ssh_would_compress_it(monkeypatch, program, ssh_args, name):
     monkeypatch.setattr(FakeConnection, "ssh_args", ssh_args)
-    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [{"needs": ["binary"], "packages": []}, UNCHANGED])
+    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [NEEDS_BINARY, UNCHANGED])
     action.run(task_vars={})
     local, remote = action.transfers[0].split(" -> ")
     content = pathlib.Path(local).read_bytes()
@@ -166,9 +166,7 @@ def test_a_binary_of_several_parts_is_compressed_once(monkeypatch, program, tmp_
 
 
 @pytest.mark.parametrize(("check_mode", "free_space", "is_sent"), [(False, 22, True), (False, 21, False), (True, 22, False)])
-def test_a_new_host_with_enough_space_gets_the_program_in_advance(
-    monkeypatch: pytest.MonkeyPatch, program: pathlib.Path, check_mode: bool, free_space: int, is_sent: bool
-) -> None:
+def test_a_new_host_with_enough_space_gets_the_program_in_advance(monkeypatch, program, check_mode, free_space, is_sent):
     """This saves a second module execution per host in a first deployment. It must not fill the disk or happen in check mode."""
     options = {"name": "tiny", "root": "/opt/tiny", "user": "t", "group": "t", "unit": "Environment=HORAE_GENERATION=@generation@\n"}
     action = FakeHostAction({**options, "binary": {"name": "tinyd", "src": str(program)}}, [UNCHANGED])
@@ -183,18 +181,11 @@ def test_a_new_host_with_enough_space_gets_the_program_in_advance(
 PINNED_IMAGE = "registry.example.com/tiny@sha256:" + "a" * 64
 
 
-class FakeTemplar:
-    """A fake templar that returns values unchanged."""
-
-    def template(self, value: Any) -> Any:
-        return value
-
-
 def image_option(**overrides: Any) -> Dict[str, Any]:
     return {"engine": "podman", "src": "docker://" + PINNED_IMAGE, "program": "/usr/bin/tinyd", "hint": "Set tiny_binary.", **overrides}
 
 
-def test_an_image_is_named_by_its_digest_and_its_engine_is_a_package() -> None:
+def test_an_image_is_named_by_its_digest_and_its_engine_is_a_package():
     action = FakeHostAction({"image": image_option()}, [UNCHANGED])
     assert action.run(task_vars={}) == {"changed": False, "steps": []}
     (module_args,) = action.executed
@@ -202,7 +193,7 @@ def test_an_image_is_named_by_its_digest_and_its_engine_is_a_package() -> None:
     assert {"name": "podman", "provides": "/usr/bin/podman"} in module_args["packages"]
 
 
-def test_an_image_archive_is_sent_only_when_the_host_needs_it(tmp_path: pathlib.Path) -> None:
+def test_an_image_archive_is_sent_only_when_the_host_needs_it(tmp_path):
     path, (identity,) = docker_archive(tmp_path, "v1")
     option = image_option(src="docker-archive:%s" % path)
     action = FakeHostAction({"image": option}, [UNCHANGED])
@@ -215,10 +206,9 @@ def test_an_image_archive_is_sent_only_when_the_host_needs_it(tmp_path: pathlib.
 
 
 @pytest.mark.parametrize("archived", [False, True])
-def test_the_registry_login_is_passed_only_for_registry_images(tmp_path: pathlib.Path, archived: bool) -> None:
+def test_the_registry_login_is_passed_only_for_registry_images(tmp_path, archived):
     option = image_option(src="docker-archive:%s" % docker_archive(tmp_path, "v1")[0]) if archived else image_option()
     action = FakeHostAction({"image": option}, [UNCHANGED])
-    action._templar = FakeTemplar()
     action.run(
         task_vars={"horaedb_cluster_registry_username": "me", "horaedb_cluster_registry_password": "canary", "horaedb_cluster_registry_tls_verify": False}
     )
@@ -227,13 +217,13 @@ def test_the_registry_login_is_passed_only_for_registry_images(tmp_path: pathlib
     assert image_args.get("tls_verify") is (None if archived else False)
 
 
-def test_an_invalid_image_fails_on_the_controller_and_names_its_variable() -> None:
+def test_an_invalid_image_fails_on_the_controller_and_names_its_variable():
     action = FakeHostAction({"image": image_option(src="docker://registry.example.com/tiny:latest")}, [])
     result = action.run(task_vars={})
     assert result["failed"] and "has no digest" in result["msg"] and result["msg"].endswith("Set tiny_binary.")
 
 
-def test_module_options_appear_in_neither_syslog_nor_the_result(program: pathlib.Path) -> None:
+def test_module_options_appear_in_neither_syslog_nor_the_result(program):
     action = FakeHostAction({"binary": {"name": "tinyd", "src": str(program)}}, [dict(UNCHANGED, failed=True, msg="no")])
     result = action.run(task_vars={"a": 1})
     assert "canary" not in json.dumps(result) and "invocation" not in result
@@ -241,10 +231,9 @@ def test_module_options_appear_in_neither_syslog_nor_the_result(program: pathlib
 
 
 @pytest.mark.parametrize("failures", [0, 1])
-def test_the_package_cache_is_updated_only_after_a_failed_installation(failures: int) -> None:
+def test_the_package_cache_is_updated_only_after_a_failed_installation(failures):
     installer = FakeInstaller(failures)
-    args = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
-    action = FakeHostAction(args, [{"needs": ["packages"], "packages": ["x"]}, UNCHANGED], installer)
+    action = FakeHostAction(PACKAGED, [NEEDS_PACKAGE, UNCHANGED], installer)
     result = action.run(task_vars={})
     assert (result["changed"], result["steps"]) == (True, ["install package x"])
     install_args: Dict[str, Any] = {"name": "x", "state": "present"}
@@ -252,39 +241,30 @@ def test_the_package_cache_is_updated_only_after_a_failed_installation(failures:
 
 
 @pytest.mark.parametrize(("provider", "installed"), [("docker", ["docker"]), ("docker_cli", ["docker", "docker_cli"])])
-def test_a_package_is_skipped_if_another_package_provided_its_path(provider: str, installed: List[str]) -> None:
+def test_a_package_is_skipped_if_another_package_provided_its_path(provider, installed):
     """Debian 13 needs a separate package for the docker client, and Debian 12 doesn't have that package."""
     packages = [{"name": name, "provides": "/usr/bin/docker"} for name in ("docker", "docker_cli")]
     installer = FakeInstaller(0, **{provider: "/usr/bin/docker"})
-    FakeHostAction({"executable": "/usr/sbin/x", "packages": packages}, [{"needs": ["packages"], "packages": ["docker"]}, UNCHANGED], installer).run(
-        task_vars={}
-    )
+    action = FakeHostAction({"executable": "/usr/sbin/x", "packages": packages}, [{"needs": ["packages"], "packages": ["docker"]}, UNCHANGED], installer)
+    action.run(task_vars={})
     assert [task["name"] for task in installer.requests] == installed
 
 
 @pytest.mark.parametrize("is_new_package", [True, False])
-def test_an_unused_service_is_disabled_only_if_its_package_is_new(is_new_package: bool) -> None:
+def test_an_unused_service_is_disabled_only_if_its_package_is_new(is_new_package):
     args = {"executable": "/opt/x", "packages": [{"name": "x", "provides": "/opt/x", "unused_service": "x.service"}]}
     installer = FakeInstaller(0)
     installer.changed = is_new_package
-    action = FakeHostAction(args, [{"needs": ["packages"], "packages": ["x"]}, UNCHANGED], installer)
+    action = FakeHostAction(args, [NEEDS_PACKAGE, UNCHANGED], installer)
     action.run(task_vars={})
     assert ("systemctl disable --now x.service" in action.commands) is is_new_package
 
 
-def test_a_failed_installation_or_a_still_missing_path_is_an_error() -> None:
-    args = {"executable": "/usr/sbin/x", "packages": [{"name": "x", "provides": "/usr/sbin/x"}]}
-    needs = {"needs": ["packages"], "packages": ["x"]}
-    result = FakeHostAction(args, [needs, needs], FakeInstaller(2)).run(task_vars={})
+def test_a_failed_installation_or_a_still_missing_path_is_an_error():
+    result = FakeHostAction(PACKAGED, [NEEDS_PACKAGE, NEEDS_PACKAGE], FakeInstaller(2)).run(task_vars={})
     assert result["failed"] and "x can't be installed: No package matching" in result["msg"]
-    result = FakeHostAction(args, [needs, needs], FakeInstaller(0)).run(task_vars={})
+    result = FakeHostAction(PACKAGED, [NEEDS_PACKAGE, NEEDS_PACKAGE], FakeInstaller(0)).run(task_vars={})
     assert result["failed"] and "x (for /usr/sbin/x)" in result["msg"]
-
-
-def test_a_missing_binary_fails_before_the_module_runs(tmp_path: pathlib.Path) -> None:
-    action = FakeHostAction({"binary": {"name": "tinyd", "src": str(tmp_path / "missing")}}, [])
-    result = action.run(task_vars={})
-    assert result["failed"] and "No such file" in result["msg"] and action.executed == []
 
 
 @pytest.mark.parametrize(
@@ -292,30 +272,31 @@ def test_a_missing_binary_fails_before_the_module_runs(tmp_path: pathlib.Path) -
     [
         ({"src": "{program}", "checksum": "sha256:" + "0" * 64}, "Correct the checksum or the path."),
         ({"src": "http://127.0.0.1:1/tinyd"}, "binary.checksum is missing"),
+        ({"src": "{program}.missing"}, "No such file"),
         ({}, "a list"),
         ({"src": []}, "a list"),
         ({"src": ["{program}", 7]}, "a list"),
         ({"src": "docker://example.com/tinyd"}, "tag nor a digest"),
     ],
 )
-def test_an_invalid_binary_option_fails_and_names_its_variable(binary: Dict[str, Any], message: str, program: pathlib.Path) -> None:
+def test_an_invalid_binary_option_fails_and_names_its_variable(binary, message, program):
     binary_option = {key: value.format(program=program) if isinstance(value, str) else value for key, value in binary.items()}
     action = FakeHostAction({"binary": {"name": "tinyd", "hint": "It is set by tiny_binary.", **binary_option}}, [])
     result = action.run(task_vars={})
     assert result["failed"] and message in result["msg"] and "tiny_binary" in result["msg"] and action.executed == []
 
 
-def test_the_binary_source_may_be_a_url(program: pathlib.Path) -> None:
+def test_the_binary_source_may_be_a_url(program):
     """The same role variable takes a path or a URL."""
     sha256 = "sha256:" + hashlib.sha256(b"program").hexdigest()
     args = {"binary": {"name": "tinyd", "src": program.as_uri(), "checksum": sha256}}
-    action = FakeHostAction(args, [{"needs": ["binary"], "packages": []}, UNCHANGED])
+    action = FakeHostAction(args, [NEEDS_BINARY, UNCHANGED])
     assert not action.run(task_vars={}).get("failed")
     assert [line.endswith(" -> /tmp/ansible/binary") for line in action.transfers] == [True]
 
 
 @pytest.mark.parametrize("state", ["stopped", "absent"])
-def test_the_binary_is_not_needed_to_stop_or_remove_a_daemon(state: str) -> None:
+def test_the_binary_is_not_needed_to_stop_or_remove_a_daemon(state):
     action = FakeHostAction({"state": state, "binary": {"name": "tinyd", "src": "/no/such/file"}}, [UNCHANGED])
     assert not action.run(task_vars={}).get("failed")
 
@@ -336,12 +317,7 @@ OPTIONS = {
 @pytest.mark.parametrize(
     "outcome", [{"changed": False}, {"failed": True, "msg": "x"}, Refused("refused"), OSError(28, "No space left", "/opt")]
 )
-def test_the_module_result_never_contains_the_options(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: pathlib.Path, outcome: Any, root: bool
-) -> None:
-    from ansible.module_utils.testing import patch_module_args
-    from ansible_collections.horaedb.cluster.plugins.modules import daemon
-
+def test_the_module_result_never_contains_the_options(monkeypatch, capsys, tmp_path, outcome, root):
     def run(*_arguments: Any) -> Dict[str, Any]:
         if isinstance(outcome, Exception):
             raise outcome
@@ -376,7 +352,7 @@ time.sleep(60)
 """
 
 
-def test_a_worker_exits_when_its_run_is_killed() -> None:
+def test_a_worker_exits_when_its_run_is_killed():
     """Otherwise a run whose terminal was closed could still stop a daemon while the next run is active."""
     with subprocess.Popen([sys.executable, "-c", PARENT_AND_WORKER_SCRIPT % sys.path], stdout=subprocess.PIPE) as process:
         assert process.stdout and process.stdout.readline() == b"ready\n"

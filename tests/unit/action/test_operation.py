@@ -29,19 +29,27 @@ def current_run(monkeypatch: pytest.MonkeyPatch) -> Operation:
     return this_run()
 
 
-def test_the_lock_is_taken_over_only_from_a_dead_holder(current_run: Operation) -> None:
-    for holder, calls, failed in ((replace(current_run, started="1"), 2, False), (current_run, 1, True)):
-        requests: list[Any] = []
+@pytest.mark.parametrize(
+    ("holders", "takeovers"),
+    [
+        pytest.param([{}], 0, id="running holder"),
+        pytest.param([{"started": "1"}], 1, id="dead holder"),
+        pytest.param([{"id": "before", "started": "1"}, {"id": "after", "started": "1"}], 2, id="killed before and after the cluster came up"),
+    ],
+)
+def test_the_lock_is_taken_over_only_from_dead_holders(current_run: Operation, holders: list[dict[str, str]], takeovers: int) -> None:
+    requests = []
 
-        def fake_module(module_args: dict[str, Any], holder: Operation = holder, requests: list[Any] = requests) -> dict[str, Any]:
-            requests.append(module_args)
-            if holder.id in module_args["take_over"]:
-                return {"operation": module_args["operation"]}
-            return {"failed": True, "holder": holder.to_dict()}
+    def fake_module(module_args: dict[str, Any]) -> dict[str, Any]:
+        requests.append(module_args)
+        for holder in (replace(current_run, **changes) for changes in holders):
+            if holder.id not in module_args["take_over"]:
+                return {"failed": True, "holder": holder.to_dict()}
+        return {"operation": module_args["operation"]}
 
-        result = operation.acquire_lock(fake_module, {"topology": {}}, [])
-        assert (len(requests), bool(result.get("failed"))) == (calls, failed)
-        assert bool(result.get("warnings")) is not failed
+    result = operation.acquire_lock(fake_module, {"topology": {}}, [])
+    assert (len(requests), len(result.get("warnings", ()))) == (takeovers + 1, takeovers)
+    assert bool(result.get("failed")) is (takeovers == 0)
 
 
 @pytest.mark.parametrize(
@@ -66,21 +74,6 @@ def test_a_run_begun_without_a_cluster_takes_over_only_earlier_dead_locks(curren
 
     result = operation.continue_operation(fake_module, fake_module, {"state": "step", "topology": {}, "operation": current_run.to_dict()})
     assert (result.get("state"), bool(holders)) == (("step", False) if continues else (None, True))
-
-
-def test_two_dead_runs_are_taken_over_one_after_the_other(current_run: Operation) -> None:
-    """A first deployment must be repeatable after it was killed twice, before and after the cluster came up."""
-    before, after = replace(current_run, id="before", started="1"), replace(current_run, id="after", started="1")
-
-    def fake_module(module_args: dict[str, Any]) -> dict[str, Any]:
-        for holder in (before, after):
-            if holder.id not in module_args["take_over"]:
-                return {"failed": True, "holder": holder.to_dict()}
-        return {"operation": module_args["operation"]}
-
-    result = operation.acquire_lock(fake_module, {"topology": {}}, [])
-    assert not result.get("failed")
-    assert len(result["warnings"]) == 2
 
 
 def running_inventory(world: World) -> dict[str, Any]:
@@ -113,10 +106,10 @@ def world(make_world: Callable[..., World], tmp_path: pathlib.Path) -> Iterator[
 
 
 @needs_root
-def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: World, tmp_path: pathlib.Path) -> None:
+def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: World, play: Play) -> None:
     """The second run also has to take over the lock that the first run left behind."""
     plays = [{"hosts": "all", "any_errors_fatal": True, "tasks": [PREFLIGHT]}]
-    groups, play = running_inventory(world), Play(tmp_path)
+    groups = running_inventory(world)
     first_run = play(groups, plays)
     assert first_run.code == 0 and "changed=1" not in first_run.text, first_run.text
     holder = operation_lock.EtcdLock(world.topology, 2).holder()
@@ -130,9 +123,9 @@ def test_preflight_acquires_the_lock_and_releases_it_after_a_refusal(world: Worl
 
 
 @needs_root
-def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: World, tmp_path: pathlib.Path) -> None:
+def test_playbooks_made_with_release_0_4_0_acquire_and_end_an_operation(world: World, play: Play) -> None:
     """They use the guard role, the `operation` option of topology_check, the operation role's old task files and the text of cluster_info."""
-    groups, play = running_inventory(world), Play(tmp_path)
+    groups = running_inventory(world)
     check_task = {"horaedb.cluster.topology_check": {"operation": True}, "register": "checked"}
     info_task = {"horaedb.cluster.cluster_info": {"topology": "{{ checked.topology }}"}, "register": "read"}
     assert_task = {"ansible.builtin.assert": {"that": ["checked.operation.id == preflight_result.operation.id", "read.lines | length > 0"]}}
