@@ -11,7 +11,7 @@ from typing import Any, Callable, Dict, List, Optional, Sequence, TypeVar, Union
 
 from common.http import Answer, Connection, Unreachable, call
 
-Asked = TypeVar("Asked")
+T = TypeVar("T")
 
 
 class EtcdError(Exception):
@@ -22,13 +22,10 @@ def b64(text: Union[str, bytes]) -> str:
     return base64.b64encode(text.encode() if isinstance(text, str) else text).decode()
 
 
-def unb64(text: str) -> str:
-    return base64.b64decode(text).decode()
-
-
-def prefix_end(prefix: str) -> str:
-    """Return the first key after all keys with this prefix."""
-    return prefix[:-1] + chr(ord(prefix[-1]) + 1)
+def _key_range(key: str, prefix: bool) -> Dict[str, str]:
+    """Return the part of a request that selects one key, or all keys with this prefix."""
+    first_key_after = key[:-1] + chr(ord(key[-1]) + 1)
+    return {"key": b64(key), "range_end": b64(first_key_after)} if prefix else {"key": b64(key)}
 
 
 @dataclass(frozen=True)
@@ -51,17 +48,17 @@ class Status:
 
 class Etcd:
     """Sends each request to a random endpoint, like the real clients. If an endpoint refuses the connection, the next one is used; a timeout is raised.
-    `keeps`: keep one connection per thread, which halves the cost.
+    `keep_connections`: keep one connection per thread, which halves the cost.
     """
 
-    def __init__(self, endpoints: Sequence[str], timeout: float = 5.0, keeps: bool = False) -> None:
+    def __init__(self, endpoints: Sequence[str], timeout: float = 5.0, keep_connections: bool = False) -> None:
         self._endpoints = [e if "://" in e else "http://" + e for e in endpoints]
         self._timeout = timeout
-        self._keeps = keeps
+        self._keep_connections = keep_connections
         self._kept = threading.local()
 
     def post(self, path: str, body: Dict[str, Any]) -> Dict[str, Any]:
-        answer = self._ask(path, body)
+        answer = self._spread(lambda endpoint: self._call(endpoint, path, body))
         if answer.status != 200:
             try:
                 raise EtcdError(str(answer.json()["error"]))
@@ -69,14 +66,11 @@ class Etcd:
                 raise EtcdError("HTTP %d" % answer.status) from None
         return dict(answer.json())
 
-    def _ask(self, path: str, body: Dict[str, Any]) -> Answer:
-        return self._spread(lambda endpoint: self._call(endpoint, path, body))
-
-    def _spread(self, ask: Callable[[str], Asked]) -> Asked:
+    def _spread(self, send: Callable[[str], T]) -> T:
         last_error = Unreachable("no endpoint")
         for endpoint in random.sample(self._endpoints, len(self._endpoints)):
             try:
-                return ask(endpoint)
+                return send(endpoint)
             except Unreachable as error:
                 last_error = error
                 if isinstance(error.__cause__, socket.timeout):
@@ -84,7 +78,7 @@ class Etcd:
         raise last_error
 
     def _call(self, endpoint: str, path: str, body: Dict[str, Any]) -> Answer:
-        if not self._keeps:
+        if not self._keep_connections:
             return call("POST", endpoint + path, body, self._timeout)
         connections: Dict[str, Connection] = self._kept.__dict__
         reused = endpoint in connections
@@ -107,16 +101,13 @@ class Etcd:
         return Status(int(answer["header"]["member_id"]), int(answer.get("leader", 0)))
 
     def range(self, key: str, prefix: bool = False) -> List[KeyValue]:
-        body = {"key": b64(key)}
-        if prefix:
-            body["range_end"] = b64(prefix_end(key))
-        return _kvs(self.post("/v3/kv/range", body))
+        return _kvs(self.post("/v3/kv/range", _key_range(key, prefix)))
 
     def get(self, key: str) -> Optional[KeyValue]:
         entries = self.range(key)
         return entries[0] if entries else None
 
-    def seen(self, key: str) -> Optional[KeyValue]:
+    def get_local(self, key: str) -> Optional[KeyValue]:
         """Read the key from this member's local copy, like a watch. Other members may have a newer value."""
         entries = _kvs(self.post("/v3/kv/range", {"key": b64(key), "serializable": True}))
         return entries[0] if entries else None
@@ -129,10 +120,7 @@ class Etcd:
         return self.txn([put(key, value, lease)], [{"key": b64(key), "target": "CREATE", "result": "EQUAL", "create_revision": "0"}])
 
     def delete(self, key: str, prefix: bool = False) -> None:
-        body = {"key": b64(key)}
-        if prefix:
-            body["range_end"] = b64(prefix_end(key))
-        self.post("/v3/kv/deleterange", body)
+        self.post("/v3/kv/deleterange", _key_range(key, prefix))
 
     def grant(self, ttl: int) -> int:
         return int(self.post("/v3/lease/grant", {"TTL": str(ttl)})["ID"])
@@ -169,15 +157,15 @@ class LeaseStream:
         self._connection.close()
 
 
-def _kvs(said: Dict[str, Any]) -> List[KeyValue]:
+def _kvs(answer: Dict[str, Any]) -> List[KeyValue]:
     return [
-        KeyValue(unb64(kv["key"]), base64.b64decode(kv.get("value", "")), int(kv["create_revision"]), int(kv.get("lease", 0)))
-        for kv in said.get("kvs", [])
+        KeyValue(base64.b64decode(kv["key"]).decode(), base64.b64decode(kv.get("value", "")), int(kv["create_revision"]), int(kv.get("lease", 0)))
+        for kv in answer.get("kvs", [])
     ]
 
 
-def _ttl(said: Dict[str, Any]) -> int:
-    return int(said.get("result", {}).get("TTL", 0))
+def _ttl(answer: Dict[str, Any]) -> int:
+    return int(answer.get("result", {}).get("TTL", 0))
 
 
 def put(key: str, value: Union[str, bytes], lease: int = 0) -> Dict[str, Any]:

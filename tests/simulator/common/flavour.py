@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 import threading
-from typing import List
+from typing import Any, Dict
 
 from common import log
 from common.buildinfo import FLAVOUR, VERSION
@@ -13,18 +13,15 @@ from common.buildinfo import FLAVOUR, VERSION
 BRANCH = "v%s (simulator)" % VERSION
 
 
-def announce(daemon: str) -> str:
-    return "%s %s (simulator)" % (daemon, VERSION)
+def identity(daemon: str) -> Dict[str, Any]:
+    """Return the answer to GET /debug/simulator."""
+    return {"simulator": True, "daemon": daemon, "version": VERSION}
 
 
 def die_like_an_old_glibc(program: str) -> None:
     if FLAVOUR == "badglibc":
         sys.stderr.write("%s: /lib/x86_64-linux-gnu/libc.so.6: version `GLIBC_2.35' not found (required by %s)\n" % (program, program))
         sys.exit(1)
-
-
-def version_requested(arguments: List[str], flags: List[str]) -> bool:
-    return any(argument in flags for argument in arguments)
 
 
 def misbehave_at_start() -> None:

@@ -16,6 +16,8 @@ JSON_TYPE = "application/json"
 TEXT_TYPE = "text/plain; charset=utf-8"
 # A host that doesn't even refuse connections must not block the caller for the whole timeout of an answer.
 CONNECT_TIMEOUT = 3.0
+# Seconds for which the server waits for the next request on a connection.
+IDLE_TIMEOUT = 60
 LONGEST_LINE = 65537
 
 
@@ -123,8 +125,9 @@ class Request:
     headers: Mapping[str, str] = field(default_factory=dict)
     params: Tuple[str, ...] = ()
 
-    def json(self) -> Any:
-        return json.loads(self.body)
+    def json(self) -> Dict[str, Any]:
+        """Return the JSON object in the body. An empty body is an empty object."""
+        return dict(json.loads(self.body or b"{}"))
 
 
 @dataclass(frozen=True)
@@ -135,8 +138,8 @@ class Response:
     close: bool = False
 
 
-def json_response(data: Any, status: int = 200, content_type: str = JSON_TYPE) -> Response:
-    return Response(status, json.dumps(data, separators=(",", ":")).encode(), content_type)
+def json_response(data: Any, status: int = 200) -> Response:
+    return Response(status, json.dumps(data, separators=(",", ":")).encode())
 
 
 def text_response(text: str, status: int = 200) -> Response:
@@ -185,11 +188,9 @@ class _Handler(socketserver.BaseRequestHandler):
     """Serves one connection until the client closes it. Like the real daemons, it writes no access log."""
 
     handle_request: Handle
-    # Timeout in seconds while waiting for a request.
-    patience = 60
 
     def handle(self) -> None:
-        self.request.settimeout(self.patience)
+        self.request.settimeout(IDLE_TIMEOUT)
         with self.request.makefile("rb") as stream:
             while self._serve(stream):
                 pass
@@ -213,13 +214,13 @@ class _Handler(socketserver.BaseRequestHandler):
         self._send(response, keep_alive)
         return keep_alive
 
-    def _send(self, response: Response, stays: bool) -> None:
+    def _send(self, response: Response, keep_alive: bool) -> None:
         head = "HTTP/1.1 %d %s\r\nContent-Type: %s\r\nContent-Length: %d\r\n%s\r\n" % (
             response.status,
             http.client.responses.get(response.status, ""),
             response.content_type,
             len(response.body),
-            "" if stays else "Connection: close\r\n",
+            "" if keep_alive else "Connection: close\r\n",
         )
         self.request.sendall(head.encode() + response.body)
 
@@ -278,8 +279,3 @@ class Server(socketserver.TCPServer):
 def listen(host: str, port: int, handle: Handle) -> Server:
     """Listen on the port. The caller runs serve_forever. Raises OSError."""
     return Server((host, port), handler_class(handle))
-
-
-def decode_object(body: bytes) -> Dict[str, Any]:
-    """Return the JSON object in `body`. An empty body is an empty object."""
-    return dict(json.loads(body or b"{}"))

@@ -7,8 +7,7 @@ import json
 import sys
 import threading
 import traceback
-from types import TracebackType
-from typing import Any, Callable, Mapping, Optional, Type
+from typing import Any, Callable, Mapping
 
 Form = Callable[[datetime.datetime, str, str, str, Mapping[str, Any]], str]
 _LOCK = threading.Lock()
@@ -55,6 +54,6 @@ def error(text: str, source: str = "", **fields: Any) -> None:
     _write("error", text, source, fields)
 
 
-def failure_text(kind: Type[BaseException], value: Optional[BaseException], trace: Optional[TracebackType]) -> str:
+def failure_text(failure: threading.ExceptHookArgs) -> str:
     """Format an exception in the simulator for a panic: a daemon in which only one thread has ended would seem to work."""
-    return "".join(traceback.format_exception(kind, value, trace))
+    return "".join(traceback.format_exception(failure.exc_type, failure.exc_value, failure.exc_traceback))

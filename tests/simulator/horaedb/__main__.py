@@ -14,10 +14,9 @@ from common import flavour, log
 from common.buildinfo import VERSION
 from common.etcd import Etcd
 from common.http import Handle, listen
-from common.log import failure_text
 
 from horaedb.config import Config, ConfigError, defaults, load
-from horaedb.engine import Blocked, Engine
+from horaedb.engine import Engine
 from horaedb.http_api import HttpApi
 from horaedb.locks import ShardLocks
 from horaedb.meta import BadResponse, MetaClient, MetaError
@@ -56,7 +55,7 @@ def arguments(words: List[str]) -> Optional[str]:
 def main() -> None:
     log.use(log.slog)
     flavour.die_like_an_old_glibc(sys.argv[0])
-    if flavour.version_requested(sys.argv[1:], ["-V", "--version"]):
+    if {"-V", "--version"} & set(sys.argv[1:]):
         print("HoraeDB Server " + version_text())
         return
     path = arguments(sys.argv[1:])
@@ -66,7 +65,7 @@ def main() -> None:
         panic_early("Failed to parse config.: %s" % error, "src/horaedb/bin/horaedb-server.rs:84:65")
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGQUIT):
         signal.signal(number, lambda *_: stop())
-    threading.excepthook = lambda failure: panic(failure_text(failure.exc_type, failure.exc_value, failure.exc_traceback))
+    threading.excepthook = lambda failure: panic(log.failure_text(failure))
     # The real daemon also prints the configuration twice, with its secrets.
     print("HoraeDB server tries starting with config:%s" % config.printed())
     log.info("version:%s" % version_text(), "src/horaedb/bin/horaedb-server.rs:113")
@@ -98,18 +97,18 @@ def run(config: Config) -> None:
     except OSError as error:
         panic("Failed to setup analytic engine: %s" % error, "src/horaedb/src/setup.rs:331")
     shards = ShardSet(wal, store, table_options(config))
-    engine = Engine(config.node_name, shards, meta, Blocked(config["limiter.write_block_list"], config["limiter.read_block_list"], []))
+    engine = Engine(config.node_name, shards, meta, config["limiter"])
     peer, http = Peer(shards, engine), HttpApi(config, shards, engine)
     if meta:
         create_default_schema(meta)
     serve(config, "http_port", http.routes)
     serve(config, "grpc_port", peer)
     for port in ("mysql_port", "postgresql_port"):
-        hang_up_on_all(config, port)
+        accept_and_close(config, port)
     if meta and etcd:
         join_cluster(config, shards, meta, etcd)
     else:
-        open_alone(shards, wal)
+        open_without_meta(shards, wal)
     log.info("Server start finished", "src/server/src/server.rs:208")
     wait_for_signals()
 
@@ -201,7 +200,7 @@ def serve(config: Config, port: str, handle: Handle) -> None:
     except ValueError as error:
         panic("Failed to build server: invalid bind_addr: %s" % error)
     try:
-        server = listen(config["server.bind_addr"], config["server." + port], handle)
+        server = listen(*_address(config, port), handle)
     except OSError as error:
         panic("Failed to bind %s: %s" % (_address(config, port), error))
     threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -211,7 +210,7 @@ def _address(config: Config, port: str) -> Tuple[str, int]:
     return config["server.bind_addr"], config["server." + port]
 
 
-def hang_up_on_all(config: Config, port: str) -> None:
+def accept_and_close(config: Config, port: str) -> None:
     """Listen on the MySQL or PostgreSQL port, but close every connection."""
     try:
         listener = socket.create_server(_address(config, port))
@@ -266,10 +265,11 @@ def heartbeats(node: str, shards: ShardSet, meta: MetaClient, lease: float) -> N
         time.sleep(pause)
 
 
-def open_alone(shards: ShardSet, wal: Wal) -> None:
+def open_without_meta(shards: ShardSet, wal: Wal) -> None:
     """Without HoraeMeta (NoMeta), open one shard with all tables on the disk."""
+    assert isinstance(wal, LocalWal), "open_wal refuses a shared WAL without HoraeMeta"
     try:
-        shards.open(0, 0, [(table, table_name(wal, shard, table)) for shard, table in wal.tables() if shard == 0])
+        shards.open(0, 0, [(table, table_name(wal, 0, table)) for table in wal.tables(0)])
     except ShardError as error:
         panic("Failed to open the tables: %s" % error)
 

@@ -95,21 +95,25 @@ def _override(tree: Dict[str, Any], environment: Mapping[str, str]) -> None:
         cluster["etcd_client"]["server_addrs"] = environment["ETCD_ADDRS"].split(",")
 
 
-def _complete(given: Dict[str, Any]) -> Dict[str, Any]:
+def _complete(file_values: Dict[str, Any]) -> Dict[str, Any]:
     known = [*DEFAULTS, "cluster_deployment"]
-    for name in given:
+    for name in file_values:
         if name not in known:
             raise ConfigError("unknown field `%s`, expected one of %s" % (name, ", ".join("`%s`" % k for k in known)))
     shape = copy.deepcopy(DEFAULTS)
-    _choose(shape["analytic"]["storage"], "object_store", given.get("analytic", {}).get("storage", {}), STORE_KEYS, required=True)
-    _choose(shape["analytic"], "wal", given.get("analytic", {}), WAL_KEYS, required=False)
-    wal = given.get("analytic", {}).get("wal", {})
+    analytic = file_values.get("analytic", {})
+    if "object_store" in analytic.get("storage", {}):
+        shape["analytic"]["storage"]["object_store"] = _store_shape(analytic["storage"]["object_store"])
+    if "wal" in analytic:
+        kind = _variant(analytic["wal"], "type", WAL_KEYS)
+        shape["analytic"]["wal"] = {"type": kind, **copy.deepcopy(WAL_KEYS[kind])}
+    wal = analytic.get("wal", {})
     if wal.get("type") == "RocksDB" and set(wal) - {"type", "disable_data"}:
         raise ConfigError("invalid type: map, expected unit struct RocksDBStorageConfig for key `analytic.wal`")
-    if "cluster_deployment" in given:
-        mode = _variant(given["cluster_deployment"], "mode", CLUSTER_DEPLOYMENT)
+    if "cluster_deployment" in file_values:
+        mode = _variant(file_values["cluster_deployment"], "mode", CLUSTER_DEPLOYMENT)
         shape["cluster_deployment"] = copy.deepcopy(CLUSTER_DEPLOYMENT[mode])
-    _merge(shape, given, "")
+    _merge(shape, file_values, "")
     limiter = shape.pop("limiter")
     return dict(shape, limiter=limiter)
 
@@ -122,31 +126,28 @@ def _variant(table: Any, tag: str, variants: Mapping[str, Any]) -> str:
     return str(table[tag])
 
 
-def _choose(parent: Dict[str, Any], name: str, given: Dict[str, Any], variants: Mapping[str, Any], required: bool) -> None:
-    """Add the keys that this table has for its `type`."""
-    if name not in given:
-        return
-    kind = _variant(given[name], "type", variants)
-    common = {"max_retries": 3, "timeout": {"timeout": "10s", "io_timeout": "10s"}} if required else {}
-    if required:
-        if kind != "Local":
-            common["http"] = STORE_HTTP
-        for key in variants[kind]:
-            if key not in given[name]:
-                raise ConfigError("missing field `%s`" % key)
-    parent[name] = {"type": kind, **copy.deepcopy(variants[kind]), **copy.deepcopy(common)}
+def _store_shape(store: Any) -> Dict[str, Any]:
+    """Return the keys that an object store of this `type` has."""
+    kind = _variant(store, "type", STORE_KEYS)
+    for key in STORE_KEYS[kind]:
+        if key not in store:
+            raise ConfigError("missing field `%s`" % key)
+    shape = {"type": kind, **STORE_KEYS[kind], "max_retries": 3, "timeout": {"timeout": "10s", "io_timeout": "10s"}}
+    return shape if kind == "Local" else dict(shape, http=dict(STORE_HTTP))
 
 
-def _merge(shape: Dict[str, Any], given: Dict[str, Any], path: str) -> None:
+def _merge(shape: Dict[str, Any], file_values: Dict[str, Any], path: str) -> None:
     table_path = path.rstrip(".")
     if table_path in ALL_FIELDS_REQUIRED:
         for key in shape:
-            if key not in given:
+            if key not in file_values:
                 raise ConfigError("missing field `%s` for key `%s`" % (key, table_path))
-    for key, value in given.items():
+    for key, value in file_values.items():
         key_path = path + key
         if key not in shape:
-            if key_path in OPTIONAL and _fits(value, OPTIONAL[key_path]):
+            if key_path in OPTIONAL:
+                if not isinstance(value, OPTIONAL[key_path]):
+                    raise ConfigError("invalid type for an optional key: %r" % value)
                 shape[key] = value
             continue
         default = shape[key]
@@ -158,12 +159,6 @@ def _merge(shape: Dict[str, Any], given: Dict[str, Any], path: str) -> None:
         else:
             _check(default, value, key_path)
             shape[key] = value
-
-
-def _fits(value: Any, kind: type) -> bool:
-    if not isinstance(value, kind):
-        raise ConfigError("invalid type for an optional key: %r" % value)
-    return True
 
 
 def _check(default: Any, value: Any, where: str) -> None:

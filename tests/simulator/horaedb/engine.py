@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, Optional, Union
 
 from common.etcd import EtcdError
 from common.http import Unreachable, call
@@ -12,7 +12,7 @@ from common.http import Unreachable, call
 from horaedb import query, sql
 from horaedb.meta import MetaClient, MetaError
 from horaedb.shards import Recovering, ShardError, ShardSet
-from horaedb.sql import Create, Drop, Exists, Insert, Select, SqlError, Statement
+from horaedb.sql import Create, Drop, Insert, Select, ShowTables, SqlError
 from horaedb.table import Table, TableError
 
 FORWARD_TIMEOUT = 5.0
@@ -65,33 +65,13 @@ class QueryError(Exception):
         return RPC + "err:Query failed, err:%s%s sql:%s." % (self.message, cause, text)
 
 
-class Blocked:
-    """The lists of /admin/block. They only apply to statements sent directly to the node that has the table."""
-
-    def __init__(self, write: List[str], read: List[str], rules: List[Any]) -> None:
-        self.write, self.read, self.rules = list(write), list(read), list(rules)
-
-    def change(self, operation: str, write: List[str], read: List[str], rules: List[Any]) -> None:
-        if operation == "Set":
-            self.write, self.read, self.rules = list(write), list(read), list(rules)
-        elif operation == "Add":
-            self.write, self.read, self.rules = self.write + write, self.read + read, self.rules + rules
-        else:
-            self.write = [name for name in self.write if name not in write]
-            self.read = [name for name in self.read if name not in read]
-            self.rules = [rule for rule in self.rules if rule not in rules]
-
-    def to_json(self) -> Result:
-        return {"write_block_list": self.write, "read_block_list": self.read, "block_rules": self.rules}
-
-
 class Engine:
-    def __init__(self, node: str, shards: ShardSet, meta: Optional[MetaClient], blocked: Blocked) -> None:
+    def __init__(self, node: str, shards: ShardSet, meta: Optional[MetaClient], block_lists: Dict[str, Any]) -> None:
         self._node = node
         self._shards = shards
         self._meta = meta
-        self.blocked = blocked
-        self.counters: Dict[str, int] = {"write": 0, "query": 0, "write_failed": 0, "query_failed": 0}
+        # `write_block_list` and `read_block_list`. They only apply to statements sent directly to the node that has the table.
+        self.block_lists = block_lists
 
     def execute(self, text: str, forwarded: bool = False) -> Result:
         """Execute a statement. Raises QueryError. A `forwarded` statement comes from another node and isn't forwarded again."""
@@ -99,18 +79,7 @@ class Engine:
             statement = sql.parse(text)
         except SqlError as error:
             raise QueryError("", whole=INVALID % (text, error)) from error
-        kind = "write" if isinstance(statement, Insert) else "query"
-        self.counters[kind] += 1
-        try:
-            return self._run(statement, text, forwarded)
-        except QueryError:
-            self.counters[kind + "_failed"] += 1
-            raise
-
-    def _run(self, statement: Statement, text: str, forwarded: bool) -> Result:
-        if statement.table is None:
-            if isinstance(statement, Select):
-                return {"rows": query.constants(statement)}
+        if isinstance(statement, ShowTables):
             return {"rows": [{"Tables": table.name} for table in self._shards.tables()]}
         if not forwarded:
             owner = self.route(statement.table)
@@ -120,8 +89,9 @@ class Engine:
             return self._create(statement)
         if isinstance(statement, Drop):
             return self._drop(statement)
-        if not forwarded:
-            self._check_blocked(statement)
+        blocked_tables = self.block_lists["write_block_list" if isinstance(statement, Insert) else "read_block_list"]
+        if not forwarded and statement.table in blocked_tables:
+            raise QueryError(BLOCKED % statement.table)
         return self._local(statement)
 
     def route(self, table: str) -> Optional[str]:
@@ -157,11 +127,6 @@ class Engine:
             raise QueryError("", whole=failure.whole or failure.elsewhere(text))
         return body
 
-    def _check_blocked(self, statement: Statement) -> None:
-        names = self.blocked.write if isinstance(statement, Insert) else self.blocked.read
-        if statement.table in names:
-            raise QueryError(BLOCKED % statement.table)
-
     def _table(self, name: str) -> Table:
         try:
             table = self._shards.table(name)
@@ -171,19 +136,14 @@ class Engine:
             raise QueryError(PLAN, NOT_FOUND % name)
         return table
 
-    def _local(self, statement: Statement) -> Result:
-        name = str(statement.table)
-        if isinstance(statement, Exists):
-            return {"rows": [{"result": 1 if self._shards.table(name) else 0}]}
-        table = self._table(name)
+    def _local(self, statement: Union[Insert, Select]) -> Result:
+        table = self._table(statement.table)
         try:
             if isinstance(statement, Insert):
                 return {"affected_rows": table.insert(statement.columns, statement.rows)}
-            if isinstance(statement, Select):
-                return {"rows": query.select(statement, table.schema.ordered(), table.rows())}
+            return {"rows": query.select(statement, table.schema.ordered(), table.rows())}
         except (TableError, OSError, Unreachable, EtcdError) as error:
             raise QueryError(EXECUTE, FAILED % error) from error
-        return {"rows": [_described(column, table) for column in table.schema.columns]}
 
     def _create(self, statement: Create) -> Result:
         """Create a table. In a cluster, an existing table is an error even with IF NOT EXISTS."""
@@ -211,13 +171,10 @@ class Engine:
             if self._meta:
                 self._meta.ask("drop_table", {"name": statement.table})
             else:
-                self._drop_alone(statement)
+                self._shards.drop_table(0, 0, statement.table)
         except (MetaError, ShardError) as error:
             raise QueryError(EXECUTE, DROP_FAILED % (json.dumps(statement.table), error)) from error
         return {"affected_rows": 0}
-
-    def _drop_alone(self, statement: Drop) -> None:
-        self._shards.drop_table(0, 0, statement.table)
 
 
 def _request(statement: Create) -> str:
@@ -231,14 +188,3 @@ def _is_loopback(host: str) -> bool:
         return ipaddress.IPv4Address(host).is_loopback
     except ValueError:
         return False
-
-
-def _described(column: Any, table: Table) -> Result:
-    return {
-        "name": column.name,
-        "type": column.type,
-        "is_primary": column.name in table.schema.primary,
-        "is_nullable": column.nullable,
-        "is_tag": column.tag,
-        "is_dictionary": False,
-    }

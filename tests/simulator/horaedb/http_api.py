@@ -4,28 +4,24 @@ from __future__ import annotations
 
 import base64
 import json
-import time
-from typing import Any, Callable, Dict, Optional, Set
+from typing import Any, Callable, Dict, Set
 
 from common import flavour, log
-from common.buildinfo import VERSION
-from common.etcd import EtcdError
-from common.http import JSON_TYPE, Request, Response, Routes, Unreachable, json_response, text_response
+from common.http import JSON_TYPE, Request, Response, Routes, json_response, text_response
 
 from horaedb import influx
 from horaedb.config import Config
 from horaedb.engine import Engine, QueryError
-from horaedb.metrics import exposition
+from horaedb.metrics import EXPOSITION
 from horaedb.shards import ShardSet
-from horaedb.store import StoreError
-from horaedb.table import FlushFailed
+from horaedb.table import FLUSH_ERRORS
 
 WAL_STATS = (
     "[Data wal stats]:\nUnknown\n                \n\n------------------------------------------------------\n\n\n"
     "                [Manifest wal stats]:\nUnknown"
 )
 LEVELS = ("trace", "debug", "info")
-BLOCK_FIELDS = ("operation", "write_block_list", "read_block_list", "block_rules")
+BLOCK_LISTS = ("write_block_list", "read_block_list", "block_rules")
 
 
 class HttpError(Exception):
@@ -48,14 +44,13 @@ class HttpApi:
         self.routes = Routes(missing)
         for method, pattern, handle in (
             ("GET", "/", lambda _: json_response({"status": "ok"})),
-            ("GET", "/metrics", lambda _: text_response(exposition(engine.counters))),
+            ("GET", "/metrics", lambda _: text_response(EXPOSITION)),
             ("GET", "/debug/config", lambda _: text_response(config.dump())),
             ("GET", "/debug/wal_stats", lambda _: text_response(WAL_STATS)),
             ("GET", "/debug/shards", self._list_shards),
-            ("GET", "/debug/simulator", self._simulator),
+            ("GET", "/debug/simulator", lambda _: json_response(flavour.identity("horaedb"))),
             ("POST", "/debug/flush_memtable", self._flush),
             ("PUT", "/debug/log_level/:level", self._log_level),
-            ("PUT", "/debug/slow_threshold/:seconds", lambda request: json_response(request.params[0])),
         ):
             self.routes.add(method, pattern, _guarded(handle))
         for method, pattern, handle in (
@@ -78,9 +73,6 @@ class HttpApi:
         if not self._config.with_meta:
             raise HttpError(400, "Internal err:not in cluster mode")
         return json_response(self._shards.listing())
-
-    def _simulator(self, _: Request) -> Response:
-        return json_response({"simulator": True, "daemon": "horaedb", "version": VERSION, "announce": flavour.announce("horaedb")})
 
     def _sql(self, request: Request) -> Response:
         text = request.body.decode(errors="replace")
@@ -105,7 +97,7 @@ class HttpApi:
             try:
                 table.flush()
                 outcome["success"].append(table.name)
-            except (StoreError, FlushFailed, Unreachable, EtcdError, OSError) as error:
+            except FLUSH_ERRORS as error:
                 log.error(
                     "flush %s failed, err:Failed to flush table, table:%s, err:%s" % (table.name, table.name, error),
                     "src/server/src/http.rs:511",
@@ -122,15 +114,18 @@ class HttpApi:
     def _block(self, request: Request) -> Response:
         try:
             body = json.loads(request.body)
-            fields = [body[name] for name in BLOCK_FIELDS]
+            operation, lists = body["operation"], {name: body[name] for name in BLOCK_LISTS}
         except (ValueError, KeyError, TypeError) as error:
             raise HttpError(400, "Request body deserialize error: missing field %s" % error) from error
-        self._engine.blocked.change(*fields)
-        return json_response(self._engine.blocked.to_json())
+        if operation != "Set":
+            raise HttpError(400, "the simulator only supports the operation Set")
+        self._engine.block_lists = lists
+        return json_response(lists)
 
     def _influx(self, request: Request) -> Response:
         try:
-            for table, create, insert in influx.statements(request.body.decode(), int(time.time() * 1000)):
+            for line in filter(None, request.body.decode().splitlines()):
+                table, create, insert = influx.statements(line)
                 if self._engine.route(table) is None:
                     self._engine.execute(create)
                 self._engine.execute(insert)
@@ -151,7 +146,7 @@ def _guarded(handle: Callable[[Request], Response]) -> Callable[[Request], Respo
     return serve
 
 
-def _users(config: Config) -> Optional[Set[str]]:
+def _users(config: Config) -> Set[str]:
     """Return the accepted Authorization headers. Raises OSError."""
     with open(config["server.auth.source"], encoding="utf-8") as stream:
         pairs = [line.strip().replace(",", ":", 1) for line in stream if "," in line]

@@ -1,51 +1,32 @@
-"""The part of InfluxDB's line protocol that tests use. The first line for a table creates it."""
+"""The part of InfluxDB's line protocol that the captures use: tags, floats and a time. The first line for a table creates it."""
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple
+from typing import Dict, Tuple
 
 NANOSECONDS_PER_MILLISECOND = 1_000_000
-TYPES = {str: "string", bool: "boolean", int: "bigint", float: "double"}
 
 
 class LineError(Exception):
     """The line is invalid."""
 
 
-def _value(text: str) -> Any:
-    if text.startswith('"'):
-        return text.strip('"')
-    if text.lower() in ("t", "true", "f", "false"):
-        return text.lower().startswith("t")
-    return int(text[:-1]) if text.endswith("i") else float(text)
+def _pairs(text: str) -> Dict[str, str]:
+    return dict(part.split("=", 1) for part in text.split(",") if part)
 
 
-def _pairs(text: str) -> List[Tuple[str, str]]:
-    return [(part.split("=", 1)[0], part.split("=", 1)[1]) for part in text.split(",") if part]
-
-
-def statements(body: str, now_ms: int) -> List[Tuple[str, str, str]]:
-    """Return (table, CREATE statement, INSERT statement) for each line. Raises LineError."""
-    out: List[Tuple[str, str, str]] = []
-    for line in filter(None, body.splitlines()):
-        words = line.split(" ")
-        try:
-            measurement, _, tags = words[0].partition(",")
-            tag_values: Dict[str, Any] = dict(_pairs(tags))
-            fields = {name: _value(text) for name, text in _pairs(words[1])}
-        except (IndexError, ValueError) as error:
-            raise LineError("invalid line: %s" % line) from error
-        timestamp = int(words[2]) // NANOSECONDS_PER_MILLISECOND if len(words) > 2 else now_ms
-        columns = ["`%s` string TAG" % name for name in tag_values] + ["`%s` %s" % (n, TYPES[type(v)]) for n, v in fields.items()]
-        columns.append("`time` timestamp NOT NULL")
-        create = "CREATE TABLE IF NOT EXISTS `%s` (%s, TIMESTAMP KEY(`time`)) ENGINE=Analytic" % (measurement, ", ".join(columns))
-        names = ["`%s`" % name for name in [*tag_values, *fields, "time"]]
-        values = ", ".join(_quoted(value) for value in [*tag_values.values(), *fields.values(), timestamp])
-        out.append((measurement, create, "INSERT INTO `%s`(%s) VALUES (%s)" % (measurement, ", ".join(names), values)))
-    return out
-
-
-def _quoted(value: Any) -> str:
-    if isinstance(value, bool):
-        return "true" if value else "false"
-    return "'%s'" % value.replace("'", "''") if isinstance(value, str) else str(value)
+def statements(line: str) -> Tuple[str, str, str]:
+    """Return the line's table, its CREATE statement and its INSERT statement. Raises LineError."""
+    try:
+        series, field_text, nanoseconds = line.split(" ")
+        table, _, tag_text = series.partition(",")
+        tags = _pairs(tag_text)
+        fields = {name: float(text) for name, text in _pairs(field_text).items()}
+        timestamp = int(nanoseconds) // NANOSECONDS_PER_MILLISECOND
+    except ValueError as error:
+        raise LineError("invalid line: %s" % line) from error
+    columns = ", ".join(["`%s` string TAG" % name for name in tags] + ["`%s` double" % name for name in fields])
+    create = "CREATE TABLE IF NOT EXISTS `%s` (%s, `time` timestamp NOT NULL, TIMESTAMP KEY(`time`)) ENGINE=Analytic" % (table, columns)
+    names = ", ".join("`%s`" % name for name in [*tags, *fields, "time"])
+    values = ["'%s'" % tag.replace("'", "''") for tag in tags.values()] + [str(number) for number in [*fields.values(), timestamp]]
+    return table, create, "INSERT INTO `%s`(%s) VALUES (%s)" % (table, names, ", ".join(values))

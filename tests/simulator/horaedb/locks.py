@@ -129,8 +129,7 @@ class ShardLocks:
         if entry is None or not entry.lease or entry.raw != self._value:
             return None
         now = time.monotonic()
-        lease_info = self._etcd.post("/v3/lease/timetolive", {"ID": str(entry.lease)})
-        remaining = float(lease_info.get("TTL", 0))
+        remaining = self._etcd.remaining(entry.lease)
         if remaining == 0:
             return None
         log.info("Shard lock is acquired fast, shard_id:%d" % shard, SOURCE % 515)

@@ -3,15 +3,10 @@
 from __future__ import annotations
 
 import socket
-import threading
-import time
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict
 from urllib.parse import urlsplit
 
 from common.http import Unreachable, call
-
-# gRPC uses the first address of a name for this long before it tries the next one.
-STICKS_TO_ADDRESS = 10.0
 
 
 class MetaError(Exception):
@@ -26,27 +21,6 @@ class BadResponse(MetaError):
         self.code, self.message = code, message
 
 
-class AddressChoice:
-    """Selects one address of a host name, and switches to the next address only after prolonged failures."""
-
-    def __init__(self) -> None:
-        self._current = 0
-        self._failing_since: Optional[float] = None
-
-    def of(self, known: List[str]) -> str:
-        return known[self._current % len(known)]
-
-    def worked(self) -> None:
-        self._failing_since = None
-
-    def failed(self, now: float) -> None:
-        if self._failing_since is None:
-            self._failing_since = now
-        elif now - self._failing_since > STICKS_TO_ADDRESS:
-            self._current += 1
-            self._failing_since = now
-
-
 class MetaClient:
     def __init__(self, meta_addr: str, cluster: str, timeout: float) -> None:
         parts = urlsplit(meta_addr)
@@ -55,8 +29,6 @@ class MetaClient:
         self._host, self._port = parts.hostname, parts.port
         self._cluster = cluster
         self._timeout = timeout
-        self._choice = AddressChoice()
-        self._lock = threading.Lock()
 
     def connect(self) -> None:
         """Check that HoraeMeta's port accepts connections. Raises MetaError."""
@@ -71,11 +43,7 @@ class MetaClient:
         try:
             answer = call("POST", url, dict(body, cluster=self._cluster), self._timeout)
         except Unreachable as error:
-            with self._lock:
-                self._choice.failed(time.monotonic())
             raise MetaError(_status(error)) from error
-        with self._lock:
-            self._choice.worked()
         try:
             data = dict(answer.json())
         except ValueError as error:
@@ -88,10 +56,9 @@ class MetaClient:
 
     def _address(self) -> str:
         try:
-            addresses = socket.getaddrinfo(self._host, self._port, socket.AF_INET, socket.SOCK_STREAM)
+            return socket.gethostbyname(self._host)
         except OSError as error:
             raise MetaError("failed to resolve %s: %s" % (self._host, error)) from error
-        return self._choice.of([str(info[4][0]) for info in addresses])
 
 
 def _status(error: Unreachable) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Callable, Dict
 
 from common import log
-from common.http import Request, Response, decode_object, json_response
+from common.http import Request, Response, json_response
 
 from horaedb.engine import Engine, QueryError
 from horaedb.shards import ShardError, ShardSet
@@ -14,7 +14,6 @@ from horaedb.shards import ShardError, ShardSet
 class Peer:
     def __init__(self, shards: ShardSet, engine: Engine) -> None:
         self._shards = shards
-        self._engine = engine
         self._orders: Dict[str, Callable[[Dict[str, Any]], Dict[str, Any]]] = {
             "/simulator/open_shard": self._open,
             "/simulator/close_shard": self._close,
@@ -28,7 +27,7 @@ class Peer:
         if serve is None:
             return json_response({"error": "unknown call %s" % request.path}, 404)
         try:
-            return json_response(serve(decode_object(request.body)))
+            return json_response(serve(request.json()))
         except QueryError as error:
             return json_response({"message": error.message, "source": error.source, "whole": error.whole}, 400)
         except ShardError as error:

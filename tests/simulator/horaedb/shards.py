@@ -15,7 +15,7 @@ from common.http import Unreachable
 
 from horaedb.locks import NOT_OPEN, CloseFailed, LockHeld
 from horaedb.store import Store, StoreError
-from horaedb.table import FlushFailed, NotHere, Schema, Table
+from horaedb.table import FLUSH_ERRORS, NotHere, Schema, Table
 from horaedb.wal import Wal
 
 OPENING, READY = "Opening", "Ready"
@@ -24,9 +24,7 @@ OPEN_TIME = 0.15
 # Seconds between the flush and the removal of a shard that HoraeMeta takes away. Like the real daemon, it still accepts rows then.
 CLOSE_TIME = 0.8
 # The probability of a panic if an expired lock can't be revoked. Measured on three real nodes: zero or one panic per node.
-HEARD_OF = 0.1
-
-
+REVOKE_PANIC_PROBABILITY = 0.1
 MISSING = "TableOperator failed to open a missing table, table_id:%d, schema_id:SchemaId(0), shard_id:%d"
 
 
@@ -106,14 +104,13 @@ class ShardSet:
 
     def close(self, number: int) -> None:
         """Flush and close a shard, and release its lock. Raises ShardError."""
-        with self._lock:
-            shard = self._shards.get(number)
+        shard = self._find(number)
         if shard is None:
             raise ShardError("close non-existent shard, shard_id:%d" % number)
         for table in list(shard.tables.values()):
             try:
                 table.flush()
-            except (StoreError, FlushFailed, Unreachable, EtcdError, OSError) as error:
+            except FLUSH_ERRORS as error:
                 log.warn("Ignore the failure to flush data before close, table:%s, err:%s" % (table.name, error))
         time.sleep(CLOSE_TIME)
         self._given_away.add(number)
@@ -127,28 +124,31 @@ class ShardSet:
         """Close a shard whose lock has expired, and revoke the lock. Raises CloseFailed, but like the real daemon only sometimes:
         revoking the lock ends the task in which this runs, so a failure that comes later isn't reported.
         """
-        with self._lock:
-            shard = self._shards.get(number)
+        shard = self._find(number)
         if shard is None:
             raise CloseFailed(NOT_OPEN % number)
         try:
             for table in list(shard.tables.values()):
                 table.flush()
-        except (StoreError, FlushFailed, Unreachable, EtcdError, OSError) as error:
+        except FLUSH_ERRORS as error:
             raise CloseFailed("Server error, code:Internal, message:fail to close shard, cause:%s" % error) from error
         self._remove(number)
         try:
             self._locks.release(number)
         except (Unreachable, EtcdError) as error:
-            if random.random() > HEARD_OF:
+            if random.random() > REVOKE_PANIC_PROBABILITY:
                 return
             reason = "Failed to revoke the lease, shard_id:%d, err:%s" % (number, error)
             raise CloseFailed("Server error, code:Internal, message:fail to release shard lock, cause:%s" % reason) from error
         log.info("Close shard success, shard_id:%d" % number, "src/server/src/grpc/meta_event_service/mod.rs:311")
 
-    def _remove(self, number: int) -> bool:
+    def _remove(self, number: int) -> None:
         with self._lock:
-            return self._shards.pop(number, None) is not None
+            self._shards.pop(number, None)
+
+    def _find(self, number: int) -> Optional[Shard]:
+        with self._lock:
+            return self._shards.get(number)
 
     def create_table(self, number: int, version: int, table: int, name: str, schema: Dict[str, Any]) -> None:
         """Create a table. Raises ShardError."""
@@ -183,8 +183,7 @@ class ShardSet:
             raise ShardError("Shard version mismatch, shard_info:%s, expect version:%d." % (shard_info, version - 1))
 
     def _ready(self, number: int) -> Shard:
-        with self._lock:
-            shard = self._shards.get(number)
+        shard = self._find(number)
         if shard is None or shard.status != READY:
             raise ShardError("shard not found or not ready, shard_id:%d" % number)
         return shard

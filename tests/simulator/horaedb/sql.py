@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import operator
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any, Callable, Dict, List, Optional, Tuple, Union
 
 from horaedb.table import TSID, Column, Schema
@@ -11,8 +12,14 @@ from horaedb.table import TSID, Column, Schema
 TOKEN = re.compile(
     r"\s*(?:(--[^\n]*)|('(?:[^']|'')*')|(`[^`]+`|\"[^\"]+\")|(\d+\.?\d*(?:[eE][+-]?\d+)?)|([A-Za-z_]\w*)|(<=|>=|!=|<>|[-<>=(),.*;{}:+/%]))"
 )
-OPERATORS = ("=", "!=", "<>", "<", "<=", ">", ">=")
-FUNCTIONS = ("count", "min", "max", "sum", "avg")
+COMPARISONS: Dict[str, Callable[[Any, Any], bool]] = {
+    "=": operator.eq,
+    "!=": operator.ne,
+    "<": operator.lt,
+    "<=": operator.le,
+    ">": operator.gt,
+    ">=": operator.ge,
+}
 
 
 class SqlError(Exception):
@@ -36,45 +43,31 @@ class Insert:
 
 @dataclass(frozen=True)
 class Item:
-    """A selected item. `name` is a column, `*` or a literal; `function` is set for aggregates."""
+    """A selected column or `*`. `counted`: it is the argument of COUNT."""
 
-    name: Any
-    label: str
-    function: Optional[str] = None
-    literal: bool = False
+    name: str
+    counted: bool = False
 
 
 @dataclass(frozen=True)
 class Select:
-    table: Optional[str]
+    table: str
     items: Tuple[Item, ...]
-    where: Tuple[Tuple[str, str, Any], ...] = ()
-    order: Tuple[Tuple[str, bool], ...] = ()
-    limit: Optional[int] = None
+    where: Tuple[Tuple[str, str, Any], ...]
+    limit: Optional[int]
 
 
 @dataclass(frozen=True)
 class Drop:
     table: str
-    if_exists: bool
-
-
-@dataclass(frozen=True)
-class Describe:
-    table: str
-
-
-@dataclass(frozen=True)
-class Exists:
-    table: str
 
 
 @dataclass(frozen=True)
 class ShowTables:
-    table: None = field(default=None)
+    """SHOW TABLES, which lists the tables of one node."""
 
 
-Statement = Union[Create, Insert, Select, Drop, Describe, Exists, ShowTables]
+Statement = Union[Create, Insert, Select, Drop, ShowTables]
 
 
 class _Parser:
@@ -122,13 +115,6 @@ class _Parser:
             raise SqlError("Expected identifier, found: %s" % token)
         return token
 
-    def table(self) -> str:
-        """Return the last part of a name like horaedb.public.demo."""
-        name = self.name()
-        while self.accept("."):
-            name = self.name()
-        return name
-
     def literal(self) -> Any:
         sign = -1 if self.accept("-") else 1
         token = self.next()
@@ -141,13 +127,18 @@ class _Parser:
             raise SqlError("Expected a value, found: %s" % token)
         return sign * (int(token) if token.isdigit() else float(token))
 
-    def listed(self, one: Callable[[], Any]) -> List[Any]:
+    def separated(self, element: Callable[[], Any], separator: str = ",") -> Tuple[Any, ...]:
+        elements = [element()]
+        while self.accept(separator):
+            elements.append(element())
+        return tuple(elements)
+
+    def listed(self, element: Callable[[], Any]) -> Tuple[Any, ...]:
+        """Parse a list in parentheses."""
         self.expect("(")
-        items = [one()]
-        while self.accept(","):
-            items.append(one())
+        elements = self.separated(element)
         self.expect(")")
-        return items
+        return elements
 
     def statement(self) -> Statement:
         starts: List[Tuple[Tuple[str, ...], Callable[[], Statement]]] = [
@@ -156,11 +147,6 @@ class _Parser:
             (("SELECT",), self.select),
             (("DROP", "TABLE"), self.drop),
             (("SHOW", "TABLES"), ShowTables),
-            (("DESCRIBE", "TABLE"), lambda: Describe(self.table())),
-            (("DESCRIBE",), lambda: Describe(self.table())),
-            (("DESC",), lambda: Describe(self.table())),
-            (("EXISTS", "TABLE"), lambda: Exists(self.table())),
-            (("EXISTS",), lambda: Exists(self.table())),
         ]
         for words, parse in starts:
             if self.accept(*words):
@@ -173,28 +159,25 @@ class _Parser:
 
     def create(self) -> Create:
         if_not_exists = self.accept("IF", "NOT", "EXISTS")
-        table = self.table()
+        table = self.name()
         columns: List[Column] = []
         timestamp: List[str] = []
-        primary: List[str] = []
 
-        def one() -> None:
+        def definition() -> None:
             if self.accept("TIMESTAMP", "KEY"):
                 timestamp.extend(self.listed(self.name))
-            elif self.accept("PRIMARY", "KEY"):
-                primary.extend(self.listed(self.name))
             else:
-                columns.append(self.column(timestamp))
+                columns.append(self.column())
 
-        self.listed(one)
+        self.listed(definition)
         if not timestamp:
             raise SqlError("Timestamp key is required")
         engine = "Analytic"
         if self.accept("ENGINE"):
             self.expect("=")
             engine = self.name()
-        options = tuple(self.listed(self.option)) if self.accept("WITH") else ()
-        schema = Schema(tuple(columns), timestamp[0], tuple(primary) or (TSID, timestamp[0]), options)
+        options = self.listed(self.option) if self.accept("WITH") else ()
+        schema = Schema(tuple(columns), timestamp[0], (TSID, timestamp[0]), options)
         return Create(table, schema, if_not_exists, engine)
 
     def option(self) -> Tuple[str, str]:
@@ -204,83 +187,44 @@ class _Parser:
         value = self.literal()
         return name.lower(), value if isinstance(value, str) else str(value).lower()
 
-    def column(self, timestamp: List[str]) -> Column:
+    def column(self) -> Column:
         name, kind = self.name(), self.name().lower()
-        tag, nullable = False, True
-        while self.peek() not in (",", ")", "EOF"):
-            if self.accept("TAG"):
-                tag = True
-            elif self.accept("NOT", "NULL"):
-                nullable = False
-            elif self.accept("TIMESTAMP", "KEY"):
-                timestamp.append(name)
-            else:
-                self.next()
-        return Column(name, kind, tag, nullable)
+        tag = self.accept("TAG")
+        return Column(name, kind, tag, nullable=not self.accept("NOT", "NULL"))
 
     def insert(self) -> Insert:
-        table = self.table()
+        table = self.name()
         columns = self.listed(self.name)
         self.expect("VALUES")
-        rows = [tuple(self.listed(self.literal))]
-        while self.accept(","):
-            rows.append(tuple(self.listed(self.literal)))
+        rows = self.separated(lambda: self.listed(self.literal))
         if any(len(row) != len(columns) for row in rows):
             raise SqlError("Insert values not match columns")
-        return Insert(table, tuple(columns), tuple(rows))
+        return Insert(table, columns, rows)
 
     def select(self) -> Select:
-        items = [self.item()]
-        while self.accept(","):
-            items.append(self.item())
-        if not self.accept("FROM"):
-            return Select(None, tuple(items))
-        table = self.table()
-        where: List[Tuple[str, str, Any]] = []
-        if self.accept("WHERE"):
-            where.append(self.condition())
-            while self.accept("AND"):
-                where.append(self.condition())
-        order: List[Tuple[str, bool]] = []
-        if self.accept("ORDER", "BY"):
-            order.append(self.direction())
-            while self.accept(","):
-                order.append(self.direction())
+        items = self.separated(self.item)
+        self.expect("FROM")
+        table = self.name()
+        where = self.separated(self.condition, "AND") if self.accept("WHERE") else ()
         limit = int(self.literal()) if self.accept("LIMIT") else None
-        return Select(table, tuple(items), tuple(where), tuple(order), limit)
+        return Select(table, items, where, limit)
 
     def item(self) -> Item:
-        if self.accept("*"):
-            return Item("*", "*")
-        token = self.peek()
-        if token[0].isdigit() or token[0] in "'-":
-            value = self.literal()
-            return Item(value, self.label("Int64(%s)" % value if isinstance(value, int) else str(value)), literal=True)
-        name = self.name()
-        if name.lower() in FUNCTIONS and self.accept("("):
-            argument = "*" if self.accept("*") else str(self.literal()) if self.peek()[0].isdigit() else self.name()
+        counted = self.accept("COUNT", "(")
+        name = "*" if self.accept("*") else self.name()
+        if counted:
             self.expect(")")
-            return Item(argument, self.label("%s(%s)" % (name.upper(), argument)), name.lower())
-        return Item(name, self.label(name))
-
-    def label(self, default: str) -> str:
-        return self.name() if self.accept("AS") else default
+        return Item(name, counted)
 
     def condition(self) -> Tuple[str, str, Any]:
-        name, operator = self.name(), self.next()
-        if operator not in OPERATORS:
-            raise SqlError("Expected an operator, found: %s" % operator)
-        return name, operator, self.literal()
-
-    def direction(self) -> Tuple[str, bool]:
-        name = self.name()
-        descending = self.accept("DESC")
-        self.accept("ASC")
-        return name, descending
+        name, sign = self.name(), self.next()
+        if sign not in COMPARISONS:
+            raise SqlError("Expected an operator, found: %s" % sign)
+        return name, sign, self.literal()
 
     def drop(self) -> Drop:
-        if_exists = self.accept("IF", "EXISTS")
-        return Drop(self.table(), if_exists)
+        self.accept("IF", "EXISTS")
+        return Drop(self.name())
 
 
 def parse(text: str) -> Statement:

@@ -9,7 +9,7 @@ from typing import Any, Dict, Optional, Protocol, Tuple
 from common.http import Unreachable, call
 
 from horaedb.signing import s3_headers
-from horaedb.wal import sync_write
+from horaedb.wal import make_writable_directory, replace_file
 
 # Without HoraeMeta (NoMeta), the process gives up on an unreachable object store after about this many seconds.
 FIRST_CONTACT = 7.0
@@ -27,10 +27,7 @@ class Store(Protocol):
 
 class LocalStore:
     def __init__(self, data_dir: str) -> None:
-        self._root = os.path.join(data_dir, "store")
-        os.makedirs(self._root, exist_ok=True)
-        if not os.access(self._root, os.W_OK):
-            raise PermissionError(13, "Permission denied", self._root)
+        self._root = make_writable_directory(os.path.join(data_dir, "store"))
 
     def _path(self, key: str) -> str:
         return os.path.join(self._root, key)
@@ -38,8 +35,7 @@ class LocalStore:
     def put(self, key: str, data: bytes) -> None:
         try:
             os.makedirs(os.path.dirname(self._path(key)), exist_ok=True)
-            sync_write(self._path(key) + ".new", data)
-            os.replace(self._path(key) + ".new", self._path(key))
+            replace_file(self._path(key), data)
         except OSError as error:
             raise StoreError(str(error)) from error
 

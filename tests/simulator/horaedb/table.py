@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from typing import Any, Dict, List, Mapping, Optional, Sequence, Tuple
 
 from common import log
+from common.etcd import EtcdError
+from common.http import Unreachable
 
 from horaedb.store import Store, StoreError
 from horaedb.units import to_milliseconds
@@ -32,6 +34,10 @@ class NotHere(Exception):
 
 class FlushFailed(Exception):
     """An earlier flush has failed. Flushes aren't repeated while the table is open."""
+
+
+# A flush writes to the object store and to the WAL, which is local or in etcd.
+FLUSH_ERRORS = (StoreError, FlushFailed, Unreachable, EtcdError, OSError)
 
 
 @dataclass(frozen=True)
@@ -82,8 +88,7 @@ class Schema:
             if value is None and (not column.nullable or column.name == self.timestamp):
                 raise TableError("Column not null, name:%s" % column.name)
             row[column.name] = float(value) if column.type in ("double", "float") and value is not None else value
-        if TSID in self.primary:
-            row[TSID] = _tsid([row[c.name] for c in self.columns if c.tag])
+        row[TSID] = _tsid([row[c.name] for c in self.columns if c.tag])
         return row
 
 

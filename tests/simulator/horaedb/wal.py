@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+import pathlib
 import threading
 import time
-from typing import Iterator, List, Optional, Protocol, Tuple
+from typing import List, Optional, Protocol
 
 from common.etcd import Etcd, put
 
@@ -14,8 +15,6 @@ class Wal(Protocol):
     def create(self, shard: int, table: int, manifest: str) -> None: ...
 
     def manifest(self, shard: int, table: int) -> Optional[str]: ...
-
-    def tables(self) -> List[Tuple[int, int]]: ...
 
     def append(self, shard: int, table: int, record: str) -> None: ...
 
@@ -35,17 +34,26 @@ def sync_write(path: str, data: bytes, append: bool = False) -> None:
         os.close(descriptor)
 
 
+def replace_file(path: str, data: bytes) -> None:
+    """Replace the file in one step, in case of a kill."""
+    sync_write(path + ".new", data)
+    os.replace(path + ".new", path)
+
+
+def make_writable_directory(path: str) -> str:
+    """Create the directory and return its path. Raises PermissionError if it exists from an earlier run as another user."""
+    os.makedirs(path, exist_ok=True)
+    if not os.access(path, os.W_OK):
+        raise PermissionError(13, "Permission denied", path)
+    return path
+
+
 class LocalWal:
     """Files below `analytic.wal.data_dir`. Like the real daemon, this doesn't lock the directory."""
 
     def __init__(self, data_dir: str) -> None:
-        self._wal = os.path.join(data_dir, "wal")
-        self._manifests = os.path.join(data_dir, "manifest")
-        for folder in (self._wal, self._manifests):
-            os.makedirs(folder, exist_ok=True)
-            # The directories may exist from an earlier run as another user.
-            if not os.access(folder, os.W_OK):
-                raise PermissionError(13, "Permission denied", folder)
+        self._wal = make_writable_directory(os.path.join(data_dir, "wal"))
+        self._manifests = make_writable_directory(os.path.join(data_dir, "manifest"))
 
     def _log(self, shard: int, table: int) -> str:
         return os.path.join(self._wal, "%d" % shard, "%d.log" % table)
@@ -58,9 +66,7 @@ class LocalWal:
             os.makedirs(os.path.dirname(path), exist_ok=True)
         # Existing rows of an earlier table with the same ID are kept, as in the real daemon:
         # this is how an empty HoraeMeta corrupts old data.
-        # A flush rewrites the manifest, so replace it in one step in case of a kill.
-        sync_write(self._manifest(shard, table) + ".new", manifest.encode())
-        os.replace(self._manifest(shard, table) + ".new", self._manifest(shard, table))
+        replace_file(self._manifest(shard, table), manifest.encode())
 
     def manifest(self, shard: int, table: int) -> Optional[str]:
         try:
@@ -69,15 +75,9 @@ class LocalWal:
         except FileNotFoundError:
             return None
 
-    def tables(self) -> List[Tuple[int, int]]:
-        return sorted(self._found())
-
-    def _found(self) -> Iterator[Tuple[int, int]]:
-        for shard in os.listdir(self._manifests):
-            for name in os.listdir(os.path.join(self._manifests, shard)):
-                if name.endswith(".new"):
-                    continue
-                yield int(shard), int(name.split(".")[0])
+    def tables(self, shard: int) -> List[int]:
+        """Return the IDs of the shard's tables on this disk."""
+        return sorted(int(path.stem) for path in pathlib.Path(self._manifests, str(shard)).glob("*.json"))
 
     def append(self, shard: int, table: int, record: str) -> None:
         sync_write(self._log(shard, table), record.encode() + b"\n", append=True)
@@ -124,10 +124,6 @@ class SharedWal:
     def manifest(self, shard: int, table: int) -> Optional[str]:
         entry = self._etcd.get(self._manifest(shard, table))
         return entry.value if entry else None
-
-    def tables(self) -> List[Tuple[int, int]]:
-        split_keys = [kv.key.split("/") for kv in self._etcd.range(self.PREFIX + "/manifest_", prefix=True)]
-        return [(int(parts[-2].split("_")[1]), int(parts[-1])) for parts in split_keys]
 
     def append(self, shard: int, table: int, record: str) -> None:
         with self._lock:

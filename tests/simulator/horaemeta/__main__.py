@@ -13,7 +13,6 @@ from common import flavour, log
 from common.etcd import Etcd
 from common.http import listen
 from common.knobs import Knobs
-from common.log import failure_text
 
 from horaemeta import golang
 from horaemeta.api import TOPOLOGY_TYPES, Api
@@ -26,13 +25,11 @@ from horaemeta.members import MemberApi
 from horaemeta.rpc import Rpc
 from horaemeta.store import Store
 
-# Tests with several members on one machine set this, because the members can't all use the same port on every interface.
-HTTP_HOST = os.environ.get("HORAE_SIM_HTTP_HOST", "0.0.0.0")
 WATCHDOG = 0.5
 # The knob SEGFAULT: the share of starts that crash if a request arrives before the start is complete, and the seconds in which this can happen.
 # Real members crash rarely, and only if a request arrives in that moment.
 SEGFAULTS = 0.01
-UNKNOWN_TO_ITSELF = 0.3
+SEGFAULT_WINDOW = 0.3
 
 
 def arguments(words: List[str]) -> Optional[str]:
@@ -53,7 +50,7 @@ def arguments(words: List[str]) -> Optional[str]:
 def main() -> None:
     log.use(log.zap)
     flavour.die_like_an_old_glibc(sys.argv[0])
-    if flavour.version_requested(sys.argv[1:], ["--version", "-version"]):
+    if {"--version", "-version"} & set(sys.argv[1:]):
         # Go's println writes to stderr.
         sys.stderr.write(version_text() + "\n")
         return
@@ -61,7 +58,7 @@ def main() -> None:
         config = load(arguments(sys.argv[1:]))
     except ConfigError as error:
         golang.panic(str(error))
-    threading.excepthook = lambda failure: golang.panic(failure_text(failure.exc_type, failure.exc_value, failure.exc_traceback))
+    threading.excepthook = lambda failure: golang.panic(log.failure_text(failure))
     log.info("server start with version: %s" % version_text(), "horaemeta-server/main.go:98")
     log.info("server start with config", "horaemeta-server/main.go:100", config=config.dump())
     flavour.misbehave_at_start()
@@ -107,7 +104,7 @@ def _stop_early(stopping: threading.Event, etcd_process: EtcdProcess) -> None:
         os._exit(0)
 
 
-def answer(fronts: List[Front]) -> None:
+def start_serving(fronts: List[Front]) -> None:
     for front in fronts:
         threading.Thread(target=front.serve_forever, daemon=True).start()
 
@@ -117,17 +114,17 @@ def serve(config: Config, etcd_process: EtcdProcess, fronts: List[Front], rpc: R
     early = knobs.happens("SEGFAULT", SEGFAULTS)
     if early:
         # A request at this point crashes the member.
-        answer(fronts)
-        time.sleep(UNKNOWN_TO_ITSELF)
+        start_serving(fronts)
+        time.sleep(SEGFAULT_WINDOW)
     if config["topology-type"] not in TOPOLOGY_TYPES:
         message = "could not be parsed to topologyType, rawString:%s: (#500)parse topology type, cause:<nil>" % config["topology-type"]
         golang.log_failure("fail to run server", "horaemeta-server/main.go:124", message)
         etcd_process.stop()
         return
-    etcd = Etcd([etcd_process.url], config["etcd-call-timeout-ms"] / 1000, keeps=True)
+    etcd = Etcd([etcd_process.url], config["etcd-call-timeout-ms"] / 1000, keep_connections=True)
     store = Store(etcd, config["storage-root-path"], config["id-allocator-step"])
-    manager = Manager(config, store, golang.panic, knobs)
-    client = Etcd([config.endpoint], config["etcd-call-timeout-ms"] / 1000, keeps=True)
+    manager = Manager(config, store, knobs)
+    client = Etcd([config.endpoint], config["etcd-call-timeout-ms"] / 1000, keep_connections=True)
     leadership = Leadership(
         etcd, client, store.root, config["node-name"], config.endpoint, config["lease-sec"], manager.elected, manager.deposed
     )
@@ -136,9 +133,9 @@ def serve(config: Config, etcd_process: EtcdProcess, fronts: List[Front], rpc: R
     MemberApi(etcd).add_to(api)
     rpc.begin(manager, leadership)
     if not early:
-        answer(fronts)
+        start_serving(fronts)
     try:
-        http = listen(HTTP_HOST, config["http-port"], api.routes)
+        http = listen("0.0.0.0", config["http-port"], api.routes)
         threading.Thread(target=http.serve_forever, daemon=True).start()
     except OSError as error:
         # The real daemon continues without its HTTP API.

@@ -6,13 +6,13 @@ import json
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
 from common import flavour
-from common.buildinfo import VERSION
+from common.etcd import EtcdError
 from common.http import Request, Response, Routes, Unreachable, call, json_response, text_response
 
 from horaemeta import golang
 from horaemeta.cluster import Cluster, ClusterError
 from horaemeta.leadership import Leadership
-from horaemeta.manager import EtcdTrouble, Manager
+from horaemeta.manager import Manager
 from horaemeta.scheduler import DynamicScheduler
 from horaemeta.store import Table
 
@@ -73,7 +73,7 @@ class Api:
     def _add_routes(self) -> None:
         self.local("GET", "/api/v1/health", lambda _: success())
         self.local("GET", "/debug/leader", self._leader)
-        self.local("GET", "/debug/simulator", self._simulator)
+        self.local("GET", "/debug/simulator", lambda _: json_response(flavour.identity("horaemeta")))
         self.local("PUT", "/debug/simulator/hang_next_election", self._hang_next_election)
         self.local("PUT", "/debug/simulator/hang_next_transfer", self._hang_next_transfer)
         self.local("PUT", "/debug/simulator/miss_view", self._miss_view)
@@ -89,7 +89,7 @@ class Api:
             ("POST", "/api/v1/table/query", self._query_table),
             ("DELETE", "/api/v1/table", self._drop_table),
             ("POST", "/api/v1/transferLeader", self._transfer_leader),
-            ("GET", "/api/v1/clusters/:name/procedure", lambda request: success(self._named(request).procedures.running())),
+            ("GET", "/api/v1/clusters/:name/procedure", lambda request: success(self._cluster_in_path(request).procedures.running())),
             ("GET", "/api/v1/clusters/:name/shardAffinities", self._list_affinities),
             ("POST", "/api/v1/clusters/:name/shardAffinities", self._add_affinities),
             ("DELETE", "/api/v1/clusters/:name/shardAffinities", self._remove_affinities),
@@ -128,9 +128,6 @@ class Api:
             raise ApiError(500, "get leader", "no leader found: (#500)get leader, cause:<nil>")
         return success(leader.endpoint)
 
-    def _simulator(self, _: Request) -> Response:
-        return json_response({"simulator": True, "daemon": "horaemeta", "version": VERSION, "announce": flavour.announce("horaemeta")})
-
     def _hang_next_election(self, _: Request) -> Response:
         self._manager.hang_next_election = True
         return success()
@@ -148,17 +145,16 @@ class Api:
         """Return stack traces that show whether the member hangs."""
         return text_response(golang.goroutines(self._manager.stuck))
 
-    def _named(self, request: Request) -> Cluster:
-        """Return the cluster named in the path."""
-        return self._found(request.params[0])
+    def _cluster_in_path(self, request: Request) -> Cluster:
+        return self._cluster(request.params[0])
 
-    def _found(self, name: str) -> Cluster:
+    def _cluster(self, name: str) -> Cluster:
         cluster = self._manager.get(name)
         if cluster is None:
             raise ApiError(500, "get cluster", "clusterName: %s, err: (#404)cluster not found, cause:<nil>" % name)
         return cluster
 
-    def _found_for(self, what: str, name: str) -> Cluster:
+    def _cluster_for(self, what: str, name: str) -> Cluster:
         """Return the cluster, for requests that report an unknown cluster with a different error message."""
         cluster = self._manager.get(name)
         if cluster is None:
@@ -191,13 +187,13 @@ class Api:
 
     def _update_cluster(self, request: Request) -> Response:
         body = parse(request)
-        cluster = self._named(request)
+        cluster = self._cluster_in_path(request)
         kind = self._topology_type(body, 500, "parse topology type")
         cluster.update(kind, int(body.get("procedureexecutingbatchsize", 0)))
         return success(cluster.model.info.id)
 
     def _node_shards(self, request: Request) -> Response:
-        cluster = self._found_for("get node shards", str(parse(request).get("clustername", "")))
+        cluster = self._cluster_for("get node shards", str(parse(request).get("clustername", "")))
         view = cluster.snapshot()
         shards = [
             {"ShardInfo": shard_info(shard, cluster.shard_versions.get(shard, 0)), "ShardNode": shard_node(shard, node)}
@@ -207,7 +203,7 @@ class Api:
 
     def _drop_node_shards(self, request: Request) -> Response:
         body = parse(request)
-        removed = self._found(str(body.get("clustername", ""))).unmap(body.get("shardids") or [])
+        removed = self._cluster(str(body.get("clustername", ""))).unmap(body.get("shardids") or [])
         return success([shard_node(shard, node) for shard, node in removed])
 
     def _shard_tables(self, request: Request) -> Response:
@@ -226,7 +222,7 @@ class Api:
 
     def _route(self, request: Request) -> Response:
         body = parse(request)
-        cluster = self._found_for("route table", str(body.get("clustername", "")))
+        cluster = self._cluster_for("route table", str(body.get("clustername", "")))
         entries = {}
         for name in body.get("table") or []:
             entry = route_entry(cluster, name, str(body.get("schemaname", "public")))
@@ -236,19 +232,19 @@ class Api:
 
     def _query_table(self, request: Request) -> Response:
         body = parse(request)
-        cluster = self._found_for("table", str(body.get("clustername", "")))
-        names, ids = body.get("names") or [], body.get("ids") or []
+        cluster = self._cluster_for("table", str(body.get("clustername", "")))
+        names = body.get("names") or []
         schema = str(body.get("schemaname", ""))
         if names and schema != "public":
             message = "metadata get tables: (#404)schema not found, cause:schema name%%!(EXTRA string=%s)" % schema
             inner = golang.method("cluster/metadata", "TableManagerImpl.getTables", "table_manager.go:359")
             raise ApiError(500, "table", golang.caused(message, [inner]))
-        tables = [t for t in cluster.tables.values() if (t.name in names if names else t.id in ids)]
+        tables = [t for t in cluster.tables.values() if t.name in names]
         return success([table.to_json() for table in tables])
 
     def _drop_table(self, request: Request) -> Response:
         body = parse(request)
-        cluster = self._found_for("table", str(body.get("clustername", "")))
+        cluster = self._cluster_for("table", str(body.get("clustername", "")))
         try:
             cluster.forget_table(str(body.get("table", "")), str(body.get("schemaname", "public")))
         except ClusterError as error:
@@ -257,7 +253,7 @@ class Api:
 
     def _transfer_leader(self, request: Request) -> Response:
         body = parse(request)
-        cluster = self._found(str(body.get("clustername", "")))
+        cluster = self._cluster(str(body.get("clustername", "")))
         try:
             old, new = str(body.get("oldleadernodename", "")), str(body.get("newleadernodename", ""))
             cluster.transfer(int(body.get("shardid", 0)), old, new)
@@ -265,31 +261,28 @@ class Api:
             raise ApiError(500, "create procedure", str(error)) from error
         return success("success")
 
-    def _dynamic(self, cluster: Cluster) -> Optional[DynamicScheduler]:
-        return cluster.scheduler if isinstance(cluster.scheduler, DynamicScheduler) else None
-
-    def _affine(self, request: Request, what: str) -> DynamicScheduler:
-        scheduler = self._dynamic(self._named(request))
-        if scheduler is None:
+    def _affinity_scheduler(self, request: Request, what: str) -> DynamicScheduler:
+        scheduler = self._cluster_in_path(request).scheduler
+        if not isinstance(scheduler, DynamicScheduler):
             message = "err: (#501)no, cause:static topology scheduler doesn't support shard affinity"
             inner = golang.method("coordinator/scheduler/static", "schedulerImpl.ListShardAffinityRule", "scheduler.go:131")
             raise ApiError(500, what, golang.caused(message, [inner]))
         return scheduler
 
     def _list_affinities(self, request: Request) -> Response:
-        rules = sorted(self._affine(request, "list affinity rules").affinities.items())
+        rules = sorted(self._affinity_scheduler(request, "list affinity rules").affinities.items())
         listed = {"Affinities": [{"shardID": shard, "numAllowedOtherShards": allowed} for shard, allowed in rules]}
         return success({"rebalanced_scheduler": listed, "reopen_scheduler": NO_AFFINITIES})
 
     def _add_affinities(self, request: Request) -> Response:
         rules = parse(request, list, "[]scheduler.ShardAffinity")
-        scheduler = self._affine(request, "add affinity rule")
+        scheduler = self._affinity_scheduler(request, "add affinity rule")
         scheduler.affinities.update({int(r["shardID"]): int(r.get("numAllowedOtherShards", 0)) for r in rules})
         return success()
 
     def _remove_affinities(self, request: Request) -> Response:
         shards = parse(request).get("shardids") or []
-        scheduler = self._affine(request, "remove affinity rule")
+        scheduler = self._affinity_scheduler(request, "remove affinity rule")
         for shard in shards:
             scheduler.affinities.pop(int(shard), None)
         return success()
@@ -300,12 +293,12 @@ class Api:
         return success("success")
 
     def _diagnose(self, request: Request) -> Response:
-        unregistered, unready = self._named(request).model.diagnose()
+        unregistered, unready = self._cluster_in_path(request).model.diagnose()
         return success({"unregisteredShards": unregistered, "unreadyShards": {str(shard): state for shard, state in unready.items()}})
 
     def _schedule(self, request: Request, verb: str) -> DynamicScheduler:
-        scheduler = self._dynamic(self._named(request))
-        if scheduler is None:
+        scheduler = self._cluster_in_path(request).scheduler
+        if not isinstance(scheduler, DynamicScheduler):
             cause = "deploy mode could only %s when topology type is dynamic" % verb
             inner = golang.method(
                 "coordinator/scheduler/manager", "schedulerManagerImpl.%sEnableSchedule" % verb.title(), "scheduler_manager.go:319"
@@ -318,7 +311,7 @@ class Api:
         return success(self._schedule(request, "get").frozen)
 
     def _put_schedule(self, request: Request) -> Response:
-        self._named(request)
+        self._cluster_in_path(request)
         enable = parse(request).get("enable", False)
         if not isinstance(enable, bool):
             kind = GO_TYPES.get(type(enable), "null")
@@ -343,5 +336,5 @@ def _answer(handle: Callable[[Request], Response], request: Request) -> Response
         return handle(request)
     except ApiError as error:
         return error.response
-    except EtcdTrouble as error:
+    except (Unreachable, EtcdError) as error:
         return ApiError(500, "etcd", str(error)).response

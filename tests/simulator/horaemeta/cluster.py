@@ -10,6 +10,7 @@ from common import log
 from common.etcd import EtcdError
 from common.http import Unreachable
 
+from horaemeta import golang
 from horaemeta.dispatch import Dispatcher, DispatchError
 from horaemeta.model import STABLE, ClusterModel, NodeReport, View
 from horaemeta.procedures import Procedures
@@ -23,14 +24,8 @@ class ClusterError(Exception):
     """The cluster refuses a request, with the daemon's error text."""
 
 
-class TableExists(ClusterError):
-    """The table exists. This is an error even with IF NOT EXISTS."""
-
-
 class Cluster:
-    def __init__(
-        self, loaded: Loaded, store: Store, dispatcher: Dispatcher, clock: Callable[[], float], panic: Callable[[str], None]
-    ) -> None:
+    def __init__(self, loaded: Loaded, store: Store, dispatcher: Dispatcher) -> None:
         self.model = ClusterModel(loaded.info, loaded.view)
         self.tables: Dict[int, Table] = {table.id: table for table in loaded.tables}
         self.shard_versions = loaded.shard_versions
@@ -38,8 +33,6 @@ class Cluster:
         self.procedures = Procedures(self._open_order, dispatcher, store)
         self._store = store
         self._dispatcher = dispatcher
-        self._clock = clock
-        self._panic = panic
         self._lock = threading.RLock()
         self._ddl = threading.Lock()
         self._stopped = threading.Event()
@@ -66,7 +59,7 @@ class Cluster:
             except (Unreachable, EtcdError) as error:
                 log.error("cluster %s: %s" % (self.name, error))
             except UnexpectedCase as error:
-                self._panic(str(error))
+                golang.panic(str(error))
 
     def _save(self, view: View) -> None:
         if view != self.model.view:
@@ -80,9 +73,9 @@ class Cluster:
 
     def heartbeat(self, node: str, shards: Dict[int, str]) -> None:
         with self._lock:
-            self._store.touch(self.model.info.id, node, int(time.time() * 1000))
+            self._store.touch(self.model.info.id, node, now_ms())
             try:
-                self._save(self.model.register(NodeReport(node, self._clock(), shards)))
+                self._save(self.model.register(NodeReport(node, time.monotonic(), shards)))
             except EtcdError as error:
                 # The data node doesn't get this error.
                 log.error("update cluster view failed, cluster %s: %s" % (self.name, error))
@@ -90,11 +83,11 @@ class Cluster:
     def _tick(self) -> None:
         """Run the inspector, then the scheduler. The real daemon has two separate loops with the same interval."""
         with self._lock:
-            self._save(self.model.without_expired(self._clock()))
+            self._save(self.model.without_expired(time.monotonic()))
             if self.model.prepared():
                 self._save(self.model.view.changed(self.model.view.entries, STABLE))
                 return
-            now = self._clock()
+            now = time.monotonic()
             transfers = self.scheduler.tick(self.model, now) + reopen(self.model, now)
         batch = list(dict.fromkeys(transfers))[: self.model.info.batch_size]
         if batch:
@@ -153,11 +146,11 @@ class Cluster:
         tables = [{"id": t.id, "name": t.name, "schema": t.schema} for t in self.tables_of(shard)]
         return {"shard": shard, "version": self.shard_versions.get(shard, 0), "tables": tables}
 
-    def create_table(self, name: str, schema: Dict[str, Any]) -> Table:
-        """Create a table. Raises ClusterError."""
+    def create_table(self, name: str, schema: Dict[str, Any]) -> None:
+        """Create a table. Raises ClusterError, for an existing table even with IF NOT EXISTS."""
         with self._ddl:
             if self.table(name):
-                raise TableExists("table shard already exists: (#500)table already exists, cause:<nil>")
+                raise ClusterError("table shard already exists: (#500)table already exists, cause:<nil>")
             with self._lock:
                 load = {shard: len(self.tables_of(shard)) for shard, _ in self.model.view.entries}
                 stable = self.model.view.state == STABLE
@@ -171,17 +164,15 @@ class Cluster:
             self._store.save_table(self.model.info.id, table, self._next_version(shard))
             with self._lock:
                 self.tables[table.id] = table
-            return table
 
-    def drop_table(self, name: str) -> bool:
-        """Drop a table. Return False if it doesn't exist. Raises ClusterError."""
+    def drop_table(self, name: str) -> None:
+        """Drop a table if it exists. Raises ClusterError."""
         with self._ddl:
             table = self.table(name)
             if table is None:
-                return False
+                return
             self._order(table.shard, "drop_table", {"id": table.id, "name": name})
             self._forget(table, self._next_version(table.shard))
-            return True
 
     def forget_table(self, name: str, schema: str) -> None:
         """Delete only the metadata, like DELETE /table. The shard's version doesn't change, because no node is informed. Raises ClusterError."""

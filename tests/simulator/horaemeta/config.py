@@ -23,7 +23,7 @@ class Key(NamedTuple):
 
 
 UNREADABLE = "fail to parse config from toml file, err:unmarshal toml config, configFile:%s"
-FROM_ENVIRONMENT = "fail to parse config from environment variable, err:"
+BAD_VARIABLE = 'fail to parse config from environment variable, err:env: parse error on %s: strconv.%s: parsing "%s": invalid syntax'
 MIB = 1024 * 1024
 KEYS: Dict[str, Key] = {
     "log.level": Key(None, "info"),
@@ -156,17 +156,13 @@ def _from_file(path: str) -> Dict[str, Any]:
 def _from_environment(key: Key, text: str) -> Union[str, int, bool]:
     if isinstance(key.default, bool):
         if text.lower() not in ("true", "false", "1", "0", "t", "f"):
-            raise ConfigError(
-                FROM_ENVIRONMENT + 'env: parse error on %s: strconv.ParseBool: parsing "%s": invalid syntax' % (key.env, text)
-            )
+            raise ConfigError(BAD_VARIABLE % (key.env, "ParseBool", text))
         return text.lower() in ("true", "1", "t")
     if isinstance(key.default, int):
         try:
             return int(text)
         except ValueError:
-            raise ConfigError(
-                FROM_ENVIRONMENT + 'env: parse error on %s: strconv.ParseInt: parsing "%s": invalid syntax' % (key.env, text)
-            ) from None
+            raise ConfigError(BAD_VARIABLE % (key.env, "ParseInt", text)) from None
     return text
 
 

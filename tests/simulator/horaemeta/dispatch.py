@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import threading
-from typing import Any, Callable, Dict, Tuple
+import time
+from typing import Any, Dict, Tuple
 
 from common.http import Unreachable, call
 
@@ -40,21 +41,20 @@ class BackOff:
 
 
 class Dispatcher:
-    def __init__(self, clock: Callable[[], float]) -> None:
-        self._clock = clock
+    def __init__(self) -> None:
         self._backoff = BackOff()
         self._lock = threading.Lock()
 
     def send(self, node: str, order: str, body: Dict[str, Any]) -> None:
         """Send an order to a data node. Raises DispatchError."""
         with self._lock:
-            if self._backoff.blocked(node, self._clock()):
+            if self._backoff.blocked(node, time.monotonic()):
                 raise DispatchError("dial %s: connection is in back-off after earlier failures" % node)
         try:
             answer = call("POST", "http://%s/simulator/%s" % (node, order), body, CALL_TIMEOUT)
         except Unreachable as error:
             with self._lock:
-                self._backoff.failed(node, self._clock())
+                self._backoff.failed(node, time.monotonic())
             raise DispatchError("dial %s: %s" % (node, error)) from error
         with self._lock:
             self._backoff.succeeded(node)

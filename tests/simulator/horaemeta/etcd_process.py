@@ -100,7 +100,6 @@ class EtcdProcess:
         Call this in the main thread: the kernel kills the child when the thread that started it ends.
         """
         try:
-            os.makedirs(self._config["data-dir"], exist_ok=True)
             size = os.path.getsize(self._log) if os.path.exists(self._log) else 0
             with open(self._log, "ab") as output:
                 # With one processor, Go's idle threads don't search for work, which saves a sixth of an idle etcd's processor time.
@@ -111,13 +110,13 @@ class EtcdProcess:
         deadline = time.monotonic() + self._config["etcd-start-timeout-ms"] / 1000
         while not self.healthy():
             if self._process.poll() is not None:
-                raise self._last_words(size)
+                raise self._failure_from_log(size)
             if time.monotonic() > deadline:
                 raise StartFailed("(#500)start etcd server timeout, cause:timeout is:%gs" % (self._config["etcd-start-timeout-ms"] / 1000))
             time.sleep(0.1)
         self.started = True
 
-    def _last_words(self, since: int) -> Exception:
+    def _failure_from_log(self, since: int) -> Exception:
         with open(self._log, "rb") as stream:
             stream.seek(since)
             output = stream.read().decode(errors="replace")

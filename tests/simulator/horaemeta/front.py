@@ -15,11 +15,11 @@ from common.http import TEXT_TYPE, Handle, Request, Response, Server, Unreachabl
 
 OWN_PATHS = (b"/simulator/", b"/health", b"/v3/maintenance/alarm")
 # Seconds. etcd 3.4 writes a log entry on every member for each health check, and every data node's proxy sends one each second.
-HEALTH_LASTS = 0.5
+HEALTH_CACHE_TIME = 0.5
 CHUNK = 65536
 IDLE = 3600
 LONGEST_HEAD = 4096
-HEAD_PATIENCE = 5.0
+HEAD_TIMEOUT = 5.0
 
 
 class Front(Server):
@@ -52,7 +52,7 @@ class _Own:
     def _recent_health(self) -> Response:
         """Return the health from the cache if it is recent."""
         with self._asking:
-            if self._health is None or time.monotonic() - self._asked > HEALTH_LASTS:
+            if self._health is None or time.monotonic() - self._asked > HEALTH_CACHE_TIME:
                 try:
                     self._health = self._ask_health()
                 except Unreachable as error:
@@ -97,7 +97,7 @@ class _Connection(socketserver.BaseRequestHandler):
     def _head(self) -> bytes:
         """Return enough of the first request to see its path, without removing it from the socket."""
         head = self.request.recv(LONGEST_HEAD, socket.MSG_PEEK)
-        deadline = time.monotonic() + HEAD_PATIENCE
+        deadline = time.monotonic() + HEAD_TIMEOUT
         while head and head.count(b" ") < 2 and len(head) < LONGEST_HEAD and time.monotonic() < deadline:
             # MSG_PEEK doesn't wait for more data.
             time.sleep(0.005)

@@ -41,9 +41,9 @@ def _lines(frames: Sequence[Frame]) -> str:
     return "".join("\n%s\n\t%s" % frame for frame in frames)
 
 
-def caused(message: str, inner: Sequence[Frame], outer: Sequence[Frame] = HTTP) -> str:
+def caused(message: str, inner: Sequence[Frame]) -> str:
     """Return the text of an error with a cause, which contains the stack trace twice."""
-    return message + _lines([WITH_CAUSE, *inner, *outer, EXIT]) * 2
+    return message + _lines([WITH_CAUSE, *inner, *HTTP, EXIT]) * 2
 
 
 def method(where: str, name: str, line: str) -> Frame:

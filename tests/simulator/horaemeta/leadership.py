@@ -33,15 +33,14 @@ class Leader:
     id: int
     name: str
     endpoint: str
-    revision: int
 
     def encoded(self) -> bytes:
         return protobuf.encode({NAME: self.name, ID: self.id, ENDPOINT: self.endpoint})
 
     @classmethod
-    def decoded(cls, found: KeyValue) -> Leader:
-        fields = protobuf.decode(found.raw)
-        return cls(int(fields.get(ID, 0)), str(fields.get(NAME, "")), str(fields.get(ENDPOINT, "")), found.create_revision)
+    def decoded(cls, entry: KeyValue) -> Leader:
+        fields = protobuf.decode(entry.raw)
+        return cls(int(fields.get(ID, 0)), str(fields.get(NAME, "")), str(fields.get(ENDPOINT, "")))
 
 
 class Lease:
@@ -153,7 +152,7 @@ class Leadership:
     def _wait_for_change(self, revision: int) -> None:
         while not self._stopping.wait(WATCH):
             try:
-                entry = self._etcd.seen(self._key)
+                entry = self._etcd.get_local(self._key)
             except (Unreachable, EtcdError):
                 continue
             if entry is None or entry.create_revision != revision:
@@ -162,7 +161,7 @@ class Leadership:
 
     def _campaign(self, member: int) -> None:
         lease = Lease(self._etcd, self._lease_sec)
-        me = Leader(member, self._name, self._endpoint, 0)
+        me = Leader(member, self._name, self._endpoint)
         if not self._etcd.create(self._key, me.encoded(), lease.id):
             lease.close()
             return

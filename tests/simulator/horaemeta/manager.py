@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import threading
 import time
-from typing import Callable, Dict, List, Optional, Tuple
+from typing import Dict, List, Optional
 
 from common import log
 from common.etcd import EtcdError
@@ -16,6 +16,7 @@ from common.http import Unreachable
 from common.knobs import Knobs
 from common.rwlock import RwLock
 
+from horaemeta import golang
 from horaemeta.cluster import Cluster, now_ms
 from horaemeta.config import Config
 from horaemeta.dispatch import Dispatcher
@@ -25,26 +26,14 @@ from horaemeta.store import Loaded, Store
 # Measured: 13 ms on an empty cluster, 60 to 70 ms with 3,000 tables.
 LOAD_BASE = 0.013
 LOAD_PER_TABLE = 0.000018
-# The knobs HANG (at an election) and HANG_TRANSFER (when a leader steps down): a probability or `next`. HANG can also have this value: a hang then depends
-# on the heartbeats, as in the real daemon. By default nothing hangs, because random hangs in every fiftieth election would make tests less reliable.
-AS_IT_COMES = "real"
-PATIENCE = 0.001
+POLL_INTERVAL = 0.001
 
 
 class Manager:
-    def __init__(
-        self,
-        config: Config,
-        store: Store,
-        panic: Callable[[str], None],
-        knobs: Knobs,
-        clock: Callable[[], float] = time.monotonic,
-    ) -> None:
+    def __init__(self, config: Config, store: Store, knobs: Knobs) -> None:
         self._config = config
         self._store = store
-        self._panic = panic
         self._knobs = knobs
-        self._clock = clock
         self._lock = RwLock()
         self._clusters: Dict[str, Cluster] = {}
         self._running = False
@@ -59,36 +48,32 @@ class Manager:
 
     def elected(self, revision: int) -> None:
         """Load the clusters after an election. Panics if etcd fails."""
-        hang, real_timing = self._hangs_now()
+        # By default nothing hangs, because random hangs in every fiftieth election would make tests less reliable.
+        hang = self.hang_next_election or self._knobs.happens("HANG", 0.0)
+        self.hang_next_election = False
         try:
             with self._lock.write():
                 if hang:
-                    self._have_a_heartbeat_wait()
+                    self._start_blocked_heartbeat()
                 self._load(revision)
                 self._running = True
-                if not hang and not real_timing:
+                if not hang:
                     self._create_default()
-            if hang or real_timing:
+            if hang:
                 with self._lock.write():
                     self._create_default()
         except (Unreachable, EtcdError) as error:
-            self._panic("cluster manager fail to start, err:%s" % error)
+            golang.panic("cluster manager fail to start, err:%s" % error)
 
-    def _hangs_now(self) -> Tuple[bool, bool]:
-        hang_requested, self.hang_next_election = self.hang_next_election, False
-        if self._knobs.read("HANG") == AS_IT_COMES:
-            return hang_requested, True
-        return hang_requested or self._knobs.happens("HANG", 0.0), False
-
-    def _have_a_heartbeat_wait(self) -> None:
+    def _start_blocked_heartbeat(self) -> None:
         """Start a heartbeat, and return when it is waiting for the lock that the caller holds."""
         threading.Thread(target=self.register, args=("", "", {}), daemon=True).start()
         while not self._lock.waiting_readers:
-            time.sleep(PATIENCE)
+            time.sleep(POLL_INTERVAL)
 
     def _load(self, revision: int) -> None:
         self._store.begin_term(revision)
-        dispatcher = Dispatcher(self._clock)
+        dispatcher = Dispatcher()
         clusters = self._store.load()
         time.sleep(LOAD_BASE + LOAD_PER_TABLE * sum(len(loaded.tables) for loaded in clusters))
         self._clusters = {}
@@ -107,11 +92,11 @@ class Manager:
         log.info("create default cluster succeed", "server/server.go:349", cluster=name)
 
     def deposed(self) -> None:
-        if self.hang_next_transfer or self._knobs.happens("HANG_TRANSFER", 0.0):
+        if self.hang_next_transfer:
             self.hang_next_transfer = False
             threading.Thread(target=self._read_twice_around_a_writer, daemon=True).start()
             while not self._lock.readers:
-                time.sleep(PATIENCE)
+                time.sleep(POLL_INTERVAL)
         with self._lock.write():
             for cluster in self._clusters.values():
                 cluster.stop()
@@ -121,11 +106,11 @@ class Manager:
     def _read_twice_around_a_writer(self) -> None:
         with self._lock.read():
             while not self._lock.writer:
-                time.sleep(PATIENCE)
+                time.sleep(POLL_INTERVAL)
             self.get("")
 
     def _begin(self, loaded: Loaded, dispatcher: Dispatcher) -> Cluster:
-        cluster = Cluster(loaded, self._store, dispatcher, self._clock, self._panic)
+        cluster = Cluster(loaded, self._store, dispatcher)
         self._clusters[cluster.name] = cluster
         cluster.start()
         return cluster
@@ -142,7 +127,7 @@ class Manager:
         self._store.create_shards(info)
         self._store.save_view(number, View())
         loaded = Loaded(info, View(), [], dict.fromkeys(range(shard_total), 0))
-        return self._begin(loaded, Dispatcher(self._clock))
+        return self._begin(loaded, Dispatcher())
 
     def register(self, name: str, node: str, shards: Dict[int, str]) -> bool:
         """Accept a heartbeat. Return False if the cluster doesn't exist. A member that doesn't lead, or is still loading, accepts and ignores it."""
@@ -162,6 +147,3 @@ class Manager:
     def get(self, name: str) -> Optional[Cluster]:
         with self._lock.read():
             return self._clusters.get(name)
-
-
-EtcdTrouble = (Unreachable, EtcdError)

@@ -10,6 +10,7 @@ from common.http import Request, Response
 from horaemeta.api import Api, ApiError, parse, success
 
 URL_SCHEMES = ("http://", "https://", "unix://", "unixs://")
+NUMERIC = ("ID", "cluster_id", "member_id", "raft_term", "revision")
 
 
 def numbers(data: Any) -> Any:
@@ -19,9 +20,6 @@ def numbers(data: Any) -> Any:
     return [numbers(item) for item in data] if isinstance(data, list) else data
 
 
-NUMERIC = ("ID", "cluster_id", "member_id", "raft_term", "revision")
-
-
 class MemberApi:
     def __init__(self, etcd: Etcd) -> None:
         self._etcd = etcd
@@ -29,7 +27,6 @@ class MemberApi:
     def add_to(self, api: Api) -> None:
         api.local("GET", "/api/v1/etcd/member", lambda _: success(numbers(self._list())))
         api.local("PUT", "/api/v1/etcd/member", self._add)
-        api.local("POST", "/api/v1/etcd/member", self._update)
         api.local("DELETE", "/api/v1/etcd/member", self._remove)
         api.local("POST", "/api/v1/etcd/promoteLearner", self._promote)
         api.local("POST", "/api/v1/etcd/moveLeader", self._move)
@@ -55,12 +52,6 @@ class MemberApi:
             if not url.startswith(URL_SCHEMES):
                 raise ApiError(500, "add member as learner", "URL scheme must be http, https, unix, or unixs: %s" % url)
         return success(numbers(self._do("add member as learner", "/v3/cluster/member/add", {"peerURLs": urls})))
-
-    def _update(self, request: Request) -> Response:
-        body = parse(request)
-        order = {"ID": self._id(str(body.get("oldmembername", ""))), "peerURLs": body.get("newmemberaddr") or []}
-        self._do("remove member", "/v3/cluster/member/update", order)
-        return success("ok")
 
     def _remove(self, request: Request) -> Response:
         name = str(parse(request).get("membername", ""))

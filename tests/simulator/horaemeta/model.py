@@ -49,11 +49,11 @@ class NodeReport:
     """The last heartbeat of a node: its time, and the status of each shard."""
 
     name: str
-    heard: float
+    received_at: float
     shards: Mapping[int, str]
 
     def expired(self, now: float) -> bool:
-        return now - self.heard >= NODE_EXPIRY
+        return now - self.received_at >= NODE_EXPIRY
 
 
 @dataclass(frozen=True)

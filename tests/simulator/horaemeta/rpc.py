@@ -8,11 +8,11 @@ from typing import Any, Callable, Dict, Optional
 
 from common import log
 from common.etcd import EtcdError
-from common.http import Request, Response, Unreachable, call, decode_object, json_response
+from common.http import Request, Response, Unreachable, call, json_response
 
 from horaemeta import golang
 from horaemeta.api import route_entry
-from horaemeta.cluster import Cluster, ClusterError, TableExists, now_ms
+from horaemeta.cluster import Cluster, ClusterError, now_ms
 from horaemeta.golang import MODULE, SOURCES
 from horaemeta.leadership import Leadership
 from horaemeta.manager import Manager
@@ -58,7 +58,7 @@ class Rpc:
             golang.nil_pointer(UNKNOWN_SELF)
         leader = self._leadership.known
         if leader is None:
-            return _refusal(INTERNAL, _named(request))
+            return _refusal(INTERNAL, _error_without_leader(request))
         if not self._leadership.is_local(leader):
             try:
                 answer = call("POST", leader.endpoint + request.path, request.body, FORWARD_TIMEOUT)
@@ -70,7 +70,7 @@ class Rpc:
         if serve is None:
             return _refusal(INTERNAL, "unknown call %s" % request.path)
         try:
-            return json_response(serve(decode_object(request.body)))
+            return json_response(serve(request.json()))
         except RpcError as error:
             return _refusal(error.code, str(error))
         except (ClusterError, EtcdError, Unreachable) as error:
@@ -103,10 +103,7 @@ class Rpc:
         return {"nodes": {name: entry["NodeShards"][0]["ShardNode"]["NodeName"] for name, entry in routes.items() if entry}}
 
     def _create_table(self, body: Dict[str, Any]) -> Dict[str, Any]:
-        try:
-            self._cluster(body, "(#404)cluster not found, cause:<nil>").create_table(str(body["name"]), dict(body["schema"]))
-        except TableExists as error:
-            raise RpcError(INTERNAL, str(error)) from error
+        self._cluster(body, "(#404)cluster not found, cause:<nil>").create_table(str(body["name"]), dict(body["schema"]))
         return {}
 
     def _drop_table(self, body: Dict[str, Any]) -> Dict[str, Any]:
@@ -115,7 +112,7 @@ class Rpc:
         return {}
 
 
-def _named(request: Request) -> str:
+def _error_without_leader(request: Request) -> str:
     return {"heartbeat": "grpc heartbeat", "schema": "grpc alloc schema id", "route": "grpc routeTables"}.get(
         request.path.rsplit("/", 1)[-1],
         "get forwarded horaemeta client: get forwarded addr: no leader found: (#500)get leader by querying leader key, cause:<nil>",

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 import time
-from typing import Any, Dict, List, NoReturn, Optional, Tuple, cast
+from typing import Callable, Dict, List, NoReturn, Optional, Tuple, cast
 
 import pytest
 from common.etcd import Etcd, KeyValue
@@ -9,7 +9,6 @@ from common.http import Unreachable
 from horaedb.locks import CloseFailed, Held, LockHeld, ShardLocks
 
 ME = "10.0.0.1:8831"
-MINE = b"\n\x0d" + ME.encode()
 OTHERS = b"\n\x0d10.0.0.2:8831"
 TTL = 30.0
 
@@ -41,19 +40,19 @@ class FakeEtcd:
         entry = self.keys.get(key)
         return KeyValue(key, entry[0], 1, entry[1]) if entry else None
 
-    def post(self, path: str, body: Dict[str, Any]) -> Dict[str, Any]:
-        assert path == "/v3/lease/timetolive"
-        return {"TTL": str(self.left[int(body["ID"])]), "grantedTTL": "30"}
+    def remaining(self, lease: int) -> int:
+        return self.left[lease]
 
     def revoke(self, lease: int) -> None:
         self.revoked.append(lease)
 
 
-def locks(etcd: FakeEtcd, fast: bool = True) -> ShardLocks:
-    def panic(message: str) -> NoReturn:
-        raise Panic(message)
+def panic(message: str) -> NoReturn:
+    raise Panic(message)
 
-    return ShardLocks(cast(Etcd, etcd), "/horaedb/c/shards", ME, 30, 0.2, fast, [].append, panic)
+
+def locks(etcd: FakeEtcd, expired: Callable[[int], None] = lambda _: None) -> ShardLocks:
+    return ShardLocks(cast(Etcd, etcd), "/horaedb/c/shards", ME, 30, 0.2, True, expired, panic)
 
 
 def test_renewals_are_due_at_three_quarters_of_the_ttl_then_every_third() -> None:
@@ -111,7 +110,7 @@ def test_fast_reacquire_keeps_the_old_lease() -> None:
 
 
 def test_a_lost_lock_closes_the_shard_and_panics_if_closing_fails() -> None:
-    class AwayEtcd(FakeEtcd):
+    class UnreachableEtcd(FakeEtcd):
         def stream(self) -> NoReturn:
             raise Unreachable("no endpoint")
 
@@ -119,11 +118,8 @@ def test_a_lost_lock_closes_the_shard_and_panics_if_closing_fails() -> None:
         closed.append(shard)
         raise CloseFailed("Server error, code:Internal, message:fail to release shard lock")
 
-    def panic(message: str) -> NoReturn:
-        raise Panic(message)
-
     closed: List[int] = []
-    shard_locks = ShardLocks(cast(Etcd, AwayEtcd()), "/horaedb/c/shards", ME, 30, 0.2, True, close, panic)
+    shard_locks = locks(UnreachableEtcd(), close)
     with pytest.raises(Panic, match="shard_id:3, err:Server error, code:Internal, message:fail to release shard lock"):
         shard_locks._look_at(3, Held(1, TTL, expires=time.monotonic() + 7))
     assert closed == [3]

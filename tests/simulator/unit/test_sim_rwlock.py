@@ -23,32 +23,32 @@ def until(condition: Callable[[], bool]) -> None:
         time.sleep(0.001)
 
 
+def read(lock: RwLock, events: List[str]) -> None:
+    with lock.read():
+        events.append("read")
+
+
+def write(lock: RwLock, events: List[str]) -> None:
+    with lock.write():
+        events.append("written")
+
+
 def test_readers_share_the_lock_and_a_writer_waits_for_them() -> None:
     lock, events = RwLock(), []
     with lock.read(), lock.read():
-        writer = start(lambda: _write(lock, events))
+        writer = start(lambda: write(lock, events))
         until(lambda: lock.writer)
         assert not events
     writer.join(LONG)
     assert events == ["written"]
 
 
-def _write(lock: RwLock, seen: List[str]) -> None:
-    with lock.write():
-        seen.append("written")
-
-
 def test_a_waiting_writer_blocks_new_readers() -> None:
     lock, events = RwLock(), []
-
-    def read() -> None:
-        with lock.read():
-            events.append("read")
-
     with lock.read():
-        writer = start(lambda: _write(lock, events))
+        writer = start(lambda: write(lock, events))
         until(lambda: lock.writer)
-        reader = start(read)
+        reader = start(lambda: read(lock, events))
         until(lambda: lock.waiting_readers == 1)
         assert not events
     writer.join(LONG)
@@ -59,13 +59,8 @@ def test_a_waiting_writer_blocks_new_readers() -> None:
 def test_waiting_readers_get_the_lock_before_the_next_writer() -> None:
     """The deadlock during elections depends on this order."""
     lock, events = RwLock(), []
-
-    def read() -> None:
-        with lock.read():
-            events.append("read")
-
     with lock.write():
-        reader = start(read)
+        reader = start(lambda: read(lock, events))
         until(lambda: lock.waiting_readers == 1)
     with lock.write():
         events.append("written again")
@@ -82,13 +77,9 @@ def test_a_nested_read_lock_deadlocks_with_a_waiting_writer() -> None:
             with lock.read():
                 events.append("read twice")
 
-    def write() -> None:
-        with lock.write():
-            events.append("written")
-
     reader = start(read_twice)
     until(lambda: lock.readers == 1)
-    writer = start(write)
+    writer = start(lambda: write(lock, events))
     until(lambda: lock.waiting_readers == 1)
     time.sleep(MOMENT)
     assert reader.is_alive() and writer.is_alive() and not events

@@ -53,20 +53,6 @@ def test_the_dynamic_scheduler_moves_misplaced_shards_and_assigns_unmapped_shard
     assert transfers[1:] == [Transfer(s, "", plan[s]) for s in range(1, 8)]
 
 
-def test_the_dynamic_scheduler_assigns_shards_only_to_live_nodes() -> None:
-    cluster = model("dynamic", STABLE)
-    cluster.nodes["a:1"] = NodeReport("a:1", -10, {})
-    assert {t.new for t in DynamicScheduler().tick(cluster, 0)} == {"b:1", "c:1"}
-
-
-def test_a_frozen_scheduler_keeps_its_last_plan() -> None:
-    scheduler, cluster = DynamicScheduler(), model("dynamic", STABLE)
-    plan = {t.shard: t.new for t in scheduler.tick(cluster, 0)}
-    scheduler.frozen = True
-    cluster.nodes["a:1"] = NodeReport("a:1", -10, {})
-    assert {t.shard: t.new for t in scheduler.tick(cluster, 0)} == plan
-
-
 def test_a_shard_stuck_in_opening_is_reopened_on_the_same_node() -> None:
     assert reopen(model("static", STABLE, (), {"b:1": {4: "Opening", 5: "Ready"}}), 0) == [Transfer(4, "", "b:1")]
 

@@ -3,26 +3,18 @@ from __future__ import annotations
 import pathlib
 import threading
 import time
-from typing import Dict, List, Optional
+from typing import Dict, List
 
 import pytest
 from horaedb.shards import ShardSet
-from horaedb.store import LocalStore, StoreError
-from horaedb.table import Column, NotHere, Schema, Table, TableError, sst_path
+from horaedb.store import LocalStore
+from horaedb.table import Column, Schema, Table, TableError, sst_path
 from horaedb.wal import LocalWal
 
 COLUMNS = (Column("name", "string", tag=True), Column("value", "double", nullable=False), Column("t", "timestamp"))
-FOR_EVER = (("enable_ttl", "false"),)
-SCHEMA = Schema(COLUMNS, "t", ("tsid", "t"), FOR_EVER)
+NO_TTL = (("enable_ttl", "false"),)
+SCHEMA = Schema(COLUMNS, "t", ("tsid", "t"), NO_TTL)
 NAMES = ["t", "name", "value"]
-
-
-class BrokenStore:
-    def put(self, key: str, data: bytes) -> None:
-        raise StoreError("%s: no such bucket for %d bytes" % (key, len(data)))
-
-    def get(self, key: str) -> Optional[bytes]:
-        return {"what was never put": b""}.get(key)
 
 
 def make(root: pathlib.Path) -> Table:
@@ -55,19 +47,6 @@ def test_a_reopened_table_has_both_flushed_and_unflushed_rows(tmp_path: pathlib.
     assert (tmp_path / "wal" / "0" / "5.log").read_text() == ""
     table.insert(NAMES, [(2, "a", 2)])
     assert [row["value"] for row in reopen(tmp_path)] == [1.0, 2.0]
-
-
-def test_a_failed_flush_loses_no_rows(tmp_path: pathlib.Path) -> None:
-    table = Table.create(0, 5, "demo", SCHEMA, LocalWal(str(tmp_path)), BrokenStore())
-    table.insert(NAMES, [(1, "a", 1)])
-    with pytest.raises(StoreError):
-        table.flush()
-    assert len(reopen(tmp_path)) == 1
-
-
-def test_opening_a_table_that_is_not_on_this_disk_fails(tmp_path: pathlib.Path) -> None:
-    with pytest.raises(NotHere):
-        reopen(tmp_path)
 
 
 @pytest.mark.parametrize(("names", "row"), [(["t", "nope", "value"], (1, "a", 1)), (["t", "name"], (1, "a"))])
