@@ -15,10 +15,12 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, Callable, Dict, Iterator, List, Optional
 
 import pytest
-from harness.cluster import Binaries, Cluster, Settings, build_simulator, find_etcd
+from harness.cluster import Binaries, Cluster, Settings, find_etcd
 from harness.network import NetworkUnavailable, enter
 from harness.records import FOLDER, Records, TrackedResults, daemon_versions, version_output
 from harness.storage import Bucket, Store, kafka
+
+from tests.simulator.build import build
 
 # Clusters running at the same time. With eight on two cores, simulated or real, locks and heartbeats were sometimes too late.
 PARALLEL_SIMULATED, PARALLEL_REAL = 5, 4
@@ -88,7 +90,8 @@ def binaries(tmp_path_factory: pytest.TempPathFactory) -> Binaries:
     elif meta or db:
         raise AssertionError("set both HORAE_META_BIN and HORAE_DB_BIN, or neither")
     else:
-        daemons = build_simulator(tmp_path_factory.mktemp("bin"))
+        paths = build(tmp_path_factory.mktemp("bin"))
+        daemons = Binaries(str(paths["horaemeta-server"]), str(paths["horaedb-server"]), real=False)
     if os.environ.get(RECORD_VARIABLE) and not daemons.real:
         raise AssertionError("%s requires real daemons: set HORAE_META_BIN and HORAE_DB_BIN to their binaries" % RECORD_VARIABLE)
     return daemons

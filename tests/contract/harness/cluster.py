@@ -7,8 +7,6 @@ import json
 import os
 import pathlib
 import shutil
-import subprocess
-import sys
 import time
 from dataclasses import dataclass, field
 from typing import Any, Dict, List, Optional, Set, Tuple
@@ -18,7 +16,6 @@ from harness.process import Daemon, wait_for
 from harness.proxy import MetaProxy
 from harness.web import Reply, send_request, status_of
 
-SIMULATOR = pathlib.Path(__file__).resolve().parents[2] / "simulator"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
 NAME = "defaultCluster"
 JSON = {"content-type": "application/json"}
@@ -71,7 +68,7 @@ class Cluster:
 
     _numbers = itertools.count(1)
 
-    def __init__(self, root: pathlib.Path, binaries: Binaries, settings: Settings = Settings()) -> None:
+    def __init__(self, root: pathlib.Path, binaries: Binaries, settings: Settings) -> None:
         self.root = root
         self.settings = settings
         self._binaries = binaries
@@ -117,9 +114,7 @@ class Cluster:
     def initial_cluster(self) -> str:
         return ",".join("m%d=%s" % (i + 1, self.peer(i)) for i in range(self.settings.members))
 
-    def member(
-        self, index: int, state: str = "new", supervised: bool = True, environment: Optional[Dict[str, str]] = None, **changes: Any
-    ) -> Daemon:
+    def member(self, index: int, state: str = "new", environment: Optional[Dict[str, str]] = None, **changes: Any) -> Daemon:
         home = self.root / ("m%d" % (index + 1))
         home.mkdir(exist_ok=True)
         values: Dict[str, Any] = {
@@ -143,17 +138,18 @@ class Cluster:
         config.write_text("".join("%s = %s\n" % (key, json.dumps(value)) for key, value in values.items()))
         variables = {"HORAE_SIM_ETCD": find_etcd(), **(environment or {})}
         command = self.hosts[index].command(self._binaries.meta, "--config", str(config))
-        return Daemon("m%d" % (index + 1), command, home / "log", variables, supervised)
+        return Daemon("m%d" % (index + 1), command, home / "log", variables)
 
     def add_node(self) -> int:
         index = len(self.nodes)
         self.nodes.append(self.node(index))
         return index
 
-    def node_config(self, index: int) -> Dict[str, Dict[str, Any]]:
+    def node_config(self, index: int, **changes: Dict[str, Any]) -> Dict[str, Dict[str, Any]]:
+        """Return a data node's configuration. `changes` is merged into it, table by table (`__` for a dot)."""
         settings, data = self.settings, str(self.data(index))
         meta = self.proxy.url if self.proxy else self.etcd(0)
-        return {
+        tables: Dict[str, Dict[str, Any]] = {
             "node": {"addr": self.node_addr(index)},
             "server": {
                 "bind_addr": self.node_addr(index),
@@ -179,16 +175,15 @@ class Cluster:
                 "enable_shard_lock_fast_reacquire": settings.fast_reacquire,
             },
         }
-
-    def node(self, index: int, supervised: bool = True, **changes: Dict[str, Any]) -> Daemon:
-        """Return a data node. `changes` is merged into the configuration, table by table (`__` for a dot)."""
-        home = self.root / ("db%d" % (index + 1))
-        home.mkdir(exist_ok=True)
-        tables = self.node_config(index)
         for name, values in changes.items():
             tables.setdefault(name.replace("__", "."), {}).update(values)
+        return tables
+
+    def node(self, index: int, supervised: bool = True, **changes: Dict[str, Any]) -> Daemon:
+        home = self.root / ("db%d" % (index + 1))
+        home.mkdir(exist_ok=True)
         config = home / "horaedb.toml"
-        config.write_text(to_toml(tables))
+        config.write_text(to_toml(self.node_config(index, **changes)))
         return Daemon("db%d" % (index + 1), [self._binaries.db, "--config", str(config)], home / "log", {}, supervised)
 
     def start(self) -> Cluster:
@@ -201,7 +196,7 @@ class Cluster:
     def start_members(self) -> None:
         for member in self.members:
             member.start()
-        wait_for("members healthy", lambda: all(self.is_healthy(i) for i in range(self.settings.members)), 30)
+        self.wait_members_healthy(30)
         if self.settings.proxy and self.proxy is None:
             self.proxy = MetaProxy({self.backend(i): self.health(i) for i in range(self.settings.members)})
             wait_for("proxy", lambda: self.proxy and self.proxy.backend, 10)
@@ -212,6 +207,9 @@ class Cluster:
             # Write the configuration again, because the proxy's port wasn't known before.
             self.nodes[index] = self.node(index)
             self.nodes[index].start()
+
+    def wait_members_healthy(self, timeout: float) -> None:
+        wait_for("members healthy", lambda: all(self.is_healthy(i) for i in range(self.settings.members)), timeout)
 
     def wait_leader(self, timeout: float = 30) -> str:
         """Return the leader's name as soon as it lists its clusters."""
@@ -243,10 +241,7 @@ class Cluster:
 
     def leader(self) -> Optional[str]:
         """Return the leader's name if all running members agree."""
-        endpoints = set()
-        for index, member in enumerate(self.members):
-            if member.is_running():
-                endpoints.add(self.reported_leader(index))
+        endpoints = {self.reported_leader(index) for index, member in enumerate(self.members) if member.is_running()}
         if len(endpoints) != 1:
             return None
         endpoint = endpoints.pop()
@@ -337,6 +332,9 @@ class Cluster:
     def shards_mapped_to(self, index: int) -> Set[int]:
         return {shard for shard, node in self.shard_map().items() if node == self.node_name(index)}
 
+    def shard_counts(self) -> List[int]:
+        return [len(self.shards_mapped_to(i)) for i in range(len(self.nodes))]
+
     def sql(self, index: int, query: str, timeout: float = 10) -> Reply:
         return send_request("POST", self.db(index) + "/sql", {"query": query}, headers=JSON, timeout=timeout)
 
@@ -352,6 +350,10 @@ class Cluster:
     def tables_on(self, index: int) -> List[str]:
         return [row["Tables"] for row in self.sql(index, "SHOW TABLES").body["rows"]]
 
+    def owner_of(self, table: str) -> int:
+        """Return the index of the node that has the table."""
+        return next(i for i in range(len(self.nodes)) if table in self.tables_on(i))
+
 
 def to_toml(tables: Dict[str, Dict[str, Any]]) -> str:
     return "\n".join(
@@ -363,9 +365,3 @@ def toml_value(value: Any) -> str:
     if isinstance(value, dict):
         return "{ %s }" % ", ".join("%s = %s" % (key, toml_value(item)) for key, item in value.items())
     return json.dumps(value)
-
-
-def build_simulator(outdir: pathlib.Path, *options: str) -> Binaries:
-    """Build the simulators. `options` are those of build.py."""
-    subprocess.run([sys.executable, str(SIMULATOR / "build.py"), str(outdir), *options], check=True, stdout=subprocess.DEVNULL)
-    return Binaries(str(outdir / "horaemeta-server"), str(outdir / "horaedb-server"), real=False)

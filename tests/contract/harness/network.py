@@ -24,22 +24,17 @@ class NetworkUnavailable(Exception):
     """The machine lacks something. The message contains the command to run."""
 
 
-def _call_libc(name: str, *arguments: int) -> None:
-    """Call a libc function that Python only provides from 3.12 on."""
-    libc = ctypes.CDLL(None, use_errno=True)
-    if getattr(libc, name)(*arguments) != 0:
+def _unshare_network() -> None:
+    """Move the calling thread into a new network namespace. Python provides os.unshare only from 3.12 on."""
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
         error_number = ctypes.get_errno()
-        raise OSError(error_number, "%s: %s" % (name, os.strerror(error_number)))
+        raise OSError(error_number, "unshare: " + os.strerror(error_number))
 
 
 def _run(*command: str) -> None:
     result = subprocess.run(command, capture_output=True, text=True, timeout=20, check=False)
     if result.returncode != 0:
         raise NetworkUnavailable("the contract tests create their own network, and `%s` failed: %s" % (" ".join(command), result.stderr.strip()))
-
-
-def _open_current_namespace() -> int:
-    return os.open("/proc/thread-self/ns/net", os.O_RDONLY)
 
 
 def enter() -> None:
@@ -50,7 +45,7 @@ def enter() -> None:
             "the contract tests create their own network and need %s: install iproute2 and util-linux" % " and ".join(missing)
         )
     try:
-        _call_libc("unshare", CLONE_NEWNET)
+        _unshare_network()
     except PermissionError as error:
         raise NetworkUnavailable(
             "the contract tests create their own network, which requires root (%s). Without root, run: %s" % (error, ROOTLESS)
@@ -84,8 +79,8 @@ class Host:
 
     def _create_namespace(self) -> None:
         """Create the namespace. Only the current thread moves into it."""
-        _call_libc("unshare", CLONE_NEWNET)
-        self._namespace = _open_current_namespace()
+        _unshare_network()
+        self._namespace = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
 
     def command(self, *argv: str) -> List[str]:
         """Return the command that runs `argv` on this host, without an additional process."""

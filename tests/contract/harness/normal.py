@@ -109,8 +109,6 @@ def record_differences(recorded: Any, actual: Any, path: str) -> List[str]:
         )
     if kinds[0] == CHANCE:
         return []
-    if kinds[0] == "body":
-        return differences(recorded, actual, path)
     if kinds[0] == "dict" and _is_plain_body(recorded) and _is_plain_body(actual):
         return differences(recorded, actual, path)
     if kinds[0] == "dict" and set(recorded) == set(actual):

@@ -71,7 +71,7 @@ class Daemon:
         assert self._process is not None, "%s was never started" % self.name
         return self._process
 
-    def stop(self, signal_number: int = signal.SIGTERM, timeout: float = 30) -> int:
+    def stop(self, signal_number: int = signal.SIGTERM) -> int:
         """Stop the process and return its exit code."""
         self._should_run = False
         with self._lock:
@@ -81,7 +81,11 @@ class Daemon:
         if process.poll() is None:
             process.send_signal(signal.SIGCONT)
             process.send_signal(signal_number)
-        return process.wait(timeout)
+        return process.wait(30)
+
+    def restart(self) -> None:
+        self.stop()
+        self.start()
 
     def kill(self) -> None:
         self.stop(signal.SIGKILL)

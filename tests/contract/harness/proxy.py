@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import socketserver
 import threading
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 from harness.web import status_of
 
@@ -25,7 +26,7 @@ class _Tunnel(socketserver.BaseRequestHandler):
         except OSError:
             return
         upstream.settimeout(60)
-        with self.server.track(target, upstream, self.request):
+        with upstream, self.server.track(target, upstream, self.request):
             downstream = threading.Thread(target=_pump, args=(upstream, self.request), daemon=True)
             downstream.start()
             _pump(self.request, upstream)
@@ -34,38 +35,11 @@ class _Tunnel(socketserver.BaseRequestHandler):
 
 def _pump(source: socket.socket, target: socket.socket) -> None:
     try:
-        while True:
-            data = source.recv(65536)
-            if not data:
-                break
+        while data := source.recv(65536):
             target.sendall(data)
         target.shutdown(socket.SHUT_WR)
     except OSError:
         return
-
-
-class _Connection:
-    """An open connection, registered with the proxy."""
-
-    def __init__(self, connections: Dict[_Connection, Address], target: Address, upstream: socket.socket, client: socket.socket) -> None:
-        self._connections = connections
-        self._target = target
-        self._upstream, self._client = upstream, client
-
-    def __enter__(self) -> None:
-        self._connections[self] = self._target
-
-    def __exit__(self, *_: object) -> None:
-        del self._connections[self]
-        self._upstream.close()
-
-    def disconnect(self) -> None:
-        for endpoint in (self._upstream, self._client):
-            try:
-                endpoint.shutdown(socket.SHUT_RDWR)
-            except OSError:
-                # The other side has already closed it.
-                continue
 
 
 class MetaProxy(socketserver.ThreadingTCPServer):
@@ -78,7 +52,8 @@ class MetaProxy(socketserver.ThreadingTCPServer):
     def __init__(self, checks: Dict[Address, List[str]]) -> None:
         super().__init__(("127.0.0.1", 0), _Tunnel)
         self._checks = checks
-        self._connections: Dict[_Connection, Address] = {}
+        # Both sockets of each open connection, with its member.
+        self._sockets: Dict[socket.socket, Address] = {}
         self._done = threading.Event()
         # If True, no member can be reached through the proxy.
         self.unreachable = False
@@ -90,8 +65,13 @@ class MetaProxy(socketserver.ThreadingTCPServer):
     def url(self) -> str:
         return "http://127.0.0.1:%d" % self.server_address[1]
 
-    def track(self, target: Address, upstream: socket.socket, client: socket.socket) -> _Connection:
-        return _Connection(self._connections, target, upstream, client)
+    @contextlib.contextmanager
+    def track(self, target: Address, upstream: socket.socket, client: socket.socket) -> Iterator[None]:
+        self._sockets.update({upstream: target, client: target})
+        try:
+            yield
+        finally:
+            del self._sockets[upstream], self._sockets[client]
 
     def _check(self) -> None:
         while not self._done.wait(CHECK_INTERVAL):
@@ -99,9 +79,11 @@ class MetaProxy(socketserver.ThreadingTCPServer):
                 [] if self.unreachable else [member for member, urls in self._checks.items() if all(status_of(url, timeout=1) == 200 for url in urls)]
             )
             self.backend = next(iter(healthy_members), None)
-            for connection, target in list(self._connections.items()):
+            for endpoint, target in list(self._sockets.items()):
                 if target not in healthy_members:
-                    connection.disconnect()
+                    # The other side may have closed it already.
+                    with contextlib.suppress(OSError):
+                        endpoint.shutdown(socket.SHUT_RDWR)
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         """Ignore errors: a stopped daemon closes its connections."""

@@ -12,13 +12,12 @@ import threading
 import time
 from datetime import datetime
 from typing import Any, Dict, List, Optional
-from urllib.parse import urlsplit
 
-from harness.cluster import NAME, Cluster
+from harness.cluster import HTTP, NAME, Cluster
 from harness.process import Daemon, wait_for
 from harness.web import Reply, send_request
 
-from stories.helpers import HEARTBEAT_WAIT, LEADER_KEY, Results, etcd_entries, seconds_until, to_base64
+from stories.helpers import HEARTBEAT_WAIT, LEADER_KEY, Results, etcd_entries, execute_create, seconds_until, shard_locks, to_base64
 from stories.markers import duration
 from stories.starts import SECRET, ConfigRunner, run_process
 
@@ -49,16 +48,6 @@ def create_sql(table: str, if_not_exists: bool = True, options: str = "") -> str
     return CREATE % ("IF NOT EXISTS " if if_not_exists else "", table, options)
 
 
-def create_table(cluster: Cluster, statement: str) -> None:
-    """Execute a CREATE. A refused attempt may have created the table nevertheless."""
-
-    def try_create() -> bool:
-        reply = cluster.sql(0, statement)
-        return reply.status == 200 or "table already exists" in reply.text
-
-    wait_for("executed: " + statement, try_create, 40, 0.3)
-
-
 def insert_sql(table: str, timestamp: int, name: str = "h") -> str:
     return "INSERT INTO %s(t,name,value) VALUES (%d,'%s',1.5)" % (table, timestamp, name)
 
@@ -68,20 +57,16 @@ def error_or_body(reply: Reply) -> str:
     return str(reply.body["message"] if reply.status != 200 else reply.body)
 
 
-def owner_of(cluster: Cluster, table: str) -> int:
-    return next(i for i in range(len(cluster.nodes)) if table in cluster.tables_on(i))
-
-
 @duration(45)
 def statements(context: Any) -> Results:
     """Two data nodes and one member: tables, rows, flushes, the keys in etcd and the logs."""
     results: Results = {}
     cluster = context.cluster(members=1, nodes=2, node_count=2, proxy=False).start()
-    create_table(cluster, create_sql("kept", options=NO_TTL))
-    create_table(cluster, create_sql("week"))
+    execute_create(cluster, create_sql("kept", options=NO_TTL))
+    execute_create(cluster, create_sql("week"))
     for name in ("one", "two", "three"):
-        create_table(cluster, create_sql(name))
-    owner = owner_of(cluster, "kept")
+        execute_create(cluster, create_sql(name))
+    owner = cluster.owner_of("kept")
     other = 1 - owner
     create_again = create_sql("kept", options=NO_TTL)
     results["exists, by its own node"] = error_or_body(cluster.sql(owner, create_again))
@@ -102,7 +87,7 @@ def statements(context: Any) -> Results:
     results["leader key"] = [base64.b64decode(kv["value"]).decode(errors="replace").split("\x1a")[0][:4] for kv in leader]
     results["leader key names its endpoint"] = all(cluster.etcd(0).encode() in base64.b64decode(kv["value"]) for kv in leader)
     results["leader key has a lease"] = [bool(int(kv.get("lease", 0))) for kv in leader]
-    locks = etcd_entries(cluster, "/horaedb/%s/shards/" % NAME, prefix=True)
+    locks = shard_locks(cluster)
     names = {cluster.node_name(i).encode() for i in range(2)}
     # A message with one field: its number and type, its length, the name.
     results["shard locks"] = {base64.b64decode(kv["value"]) for kv in locks} == {b"\n" + bytes([len(name)]) + name for name in names}
@@ -135,8 +120,7 @@ def flushes_without_a_store(cluster: Cluster, node: int) -> Results:
     store.with_name("away").rename(store)
     results["flushes with the store again"] = ["kept" in flush(cluster, node)["failed"] for _ in range(2)]
     results["words of a later flush"] = "Background flush failed, cannot write more data, retry_count:0" in cluster.nodes[node].log()
-    cluster.nodes[node].stop()
-    cluster.nodes[node].start()
+    cluster.nodes[node].restart()
     cluster.wait_ready()
     results["flush after a restart"] = "kept" in flush(cluster, node)["failed"]
     results["rows after a restart"] = len(cluster.sql(node, "SELECT * FROM kept").body["rows"])
@@ -182,7 +166,7 @@ def loopback(context: Any) -> Results:
         cluster.nodes[index].start()
 
     def sql(node: int, query: str) -> Reply:
-        url = "http://%s:%d/sql" % (addresses[node], urlsplit(cluster.db(node)).port or 0)
+        url = "http://%s:%d/sql" % (addresses[node], HTTP)
         result = subprocess.run(
             cluster.hosts[0].command(sys.executable, "-c", REQUEST_SCRIPT, url, query), capture_output=True, text=True, timeout=30, check=True
         )
@@ -210,7 +194,7 @@ def recovering(context: Any) -> Results:
     cluster = context.cluster(members=1, nodes=2, node_count=2, proxy=False).start()
     # The emptiest shard gets the next table, so each shard gets one and both nodes have some.
     for number in range(cluster.settings.shard_total):
-        create_table(cluster, create_sql("t%d" % number))
+        execute_create(cluster, create_sql("t%d" % number))
     table = cluster.tables_on(1)[0]
     time.sleep(HEARTBEAT_WAIT)
     cluster.nodes[1].kill()
@@ -258,7 +242,7 @@ def were_locks_released_in_time(log: str) -> bool:
 def locks_run_out(context: Any) -> Results:
     """All shard locks expire, because every member is down for longer than the TTL."""
     cluster = context.cluster(members=1, nodes=2, node_count=2, lock_ttl=SHORTEST_TTL, proxy=False).start()
-    create_table(cluster, create_sql("kept", options=NO_TTL))
+    execute_create(cluster, create_sql("kept", options=NO_TTL))
     written = [cluster.sql(0, insert_sql("kept", now_ms(), "n%d" % number)).body for number in range(3)]
     time.sleep(HEARTBEAT_WAIT)
     cluster.members[0].stop()
@@ -287,8 +271,7 @@ def single_member(context: Any) -> Results:
     cluster = context.cluster(members=1, nodes=1, node_count=1, proxy=False).start()
     # On a busy machine, its heartbeats could crash several starts in a row that are meant to succeed.
     cluster.nodes[0].stop()
-    cluster.members[0].stop()
-    cluster.members[0].start()
+    cluster.members[0].restart()
     results["connected before the first answer"] = seconds_until_first_answer(cluster)
     # A healthy member may not lead yet, and one that never led leaves no lease.
     wait_for("a leader that lists its clusters", cluster.clusters, 40)
@@ -328,12 +311,10 @@ def single_member(context: Any) -> Results:
 
 def seconds_until_first_answer(cluster: Cluster) -> float:
     """Return how long connections were accepted without an answer."""
-    parts = urlsplit(cluster.etcd(0))
-    address = parts.hostname or "", parts.port or 0
 
     def can_connect() -> bool:
         try:
-            socket.create_connection(address, timeout=1).close()
+            socket.create_connection(cluster.backend(0), timeout=1).close()
         except OSError:
             return False
         return True

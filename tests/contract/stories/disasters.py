@@ -14,7 +14,7 @@ from harness.cluster import NAME, Cluster, find_etcd
 from harness.process import wait_for
 from harness.web import send_request
 
-from stories.helpers import CREATE, PANIC, Results, count, create, create_table_per_shard, wait_idle, write
+from stories.helpers import CREATE, PANIC, Results, count, create, create_table_per_shard, fill, wait_idle, write
 from stories.markers import duration
 
 
@@ -41,7 +41,7 @@ def start_members_again(cluster: Cluster) -> float:
     started = time.monotonic()
     for member in cluster.members:
         member.start()
-    wait_for("members healthy", lambda: all(cluster.is_healthy(i) for i in range(3)), 40)
+    cluster.wait_members_healthy(40)
     seconds = time.monotonic() - started
     cluster.wait_leader(40)
     return seconds
@@ -63,9 +63,7 @@ def members_wiped(context: Any) -> Results:
     results: Results = {}
     # The locks must outlast the scenario. A shard that loses its lock is opened again, with the restored version.
     cluster = context.cluster(lock_ttl=600).start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 2)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 2)
     original_map, snapshot = cluster.shard_map(), context.root / "snapshot.db"
     etcdctl("--endpoints", cluster.etcd(0), "snapshot", "save", str(snapshot))
     create(cluster, "since")
@@ -86,9 +84,7 @@ def quorum_gone_for_good(context: Any) -> Results:
     """Only one member's database file is left."""
     results: Results = {}
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 2)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 2)
     original_map = cluster.shard_map()
     for index in (1, 2):
         cluster.members[index].kill()
@@ -107,9 +103,7 @@ def empty_disk(context: Any) -> Results:
     """A node returns under its old address with an empty disk."""
     results: Results = {}
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    write(cluster, tables, 2)
-    wait_idle(cluster)
+    tables, _ = fill(cluster, 2)
     node_shards, node_tables = cluster.shards_mapped_to(1), cluster.tables_on(1)
     cluster.nodes[1].stop()
     shutil.rmtree(cluster.data(1))
@@ -126,8 +120,7 @@ def empty_disk(context: Any) -> Results:
     for table in node_tables:
         reply = send_request("DELETE", cluster.api(0) + "/api/v1/table", {"clusterName": NAME, "schemaName": "public", "table": table})
         assert reply.body == {"status": "success", "data": "success"}, reply
-    cluster.nodes[1].stop()
-    cluster.nodes[1].start()
+    cluster.nodes[1].restart()
     cluster.wait_ready()
     for table in node_tables:
         assert cluster.sql(0, CREATE % table).status == 200

@@ -14,8 +14,8 @@ from stories.helpers import (
     Results,
     count,
     create,
-    create_table_per_shard,
     diagnose,
+    fill,
     is_idle,
     revoke_locks,
     seconds_until,
@@ -23,11 +23,9 @@ from stories.helpers import (
     transfer,
     wait_forgotten,
     wait_idle,
-    write,
 )
 from stories.markers import duration
 
-SHARD_TOTAL = 8
 MAX_ATTEMPTS = 4
 
 
@@ -43,12 +41,9 @@ def failover(context: Any) -> Results:
     cluster.start_members()
     cluster.start_nodes()
     results["first start"] = seconds_until("all Ready", cluster.is_ready, 40)
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 3)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 3)
     original_map = cluster.shard_map()
-    cluster.nodes[0].stop()
-    cluster.nodes[0].start()
+    cluster.nodes[0].restart()
     results["quick restart"] = seconds_until("back", lambda: cluster.is_ready() and cluster.shard_map() == original_map, 30)
     wait_idle(cluster)
     cluster.nodes[2].kill()
@@ -90,9 +85,7 @@ def map_lost(context: Any) -> Results:
     """A node hangs for 14 s. It then runs and reports its shards as Ready, but can't be routed to until the leadership moves."""
     results: Results = {}
     cluster = context.cluster(topology="dynamic", **context.shared_storage()).start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 1)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 1)
     node_shards, results["forgotten after"] = pause_until_forgotten(cluster, 1)
     results["node says"] = set(cluster.shards(1).values())
     results["still lost"] = not node_shards & set(cluster.shard_map())
@@ -104,7 +97,7 @@ def map_lost(context: Any) -> Results:
     results["read"] = count(cluster, tables)
     wait_idle(cluster)
     shard = min(node_shards)
-    other = next(cluster.node_name(i) for i in (0, 2))
+    other = cluster.node_name(0)
     for _ in range(MAX_ATTEMPTS):
         assert transfer(cluster, shard, cluster.node_name(1), other).status == 200
         results["transferred"] = seconds_until("transferred", lambda: cluster.shard_map().get(shard) == other, 15)
@@ -148,14 +141,10 @@ def frozen(context: Any) -> Results:
     return results
 
 
-def shard_counts(cluster: Cluster) -> List[int]:
-    return [len(cluster.shards_mapped_to(i)) for i in range(len(cluster.nodes))]
-
-
 def idle_shard_counts(cluster: Cluster) -> List[List[int]]:
     """Return the number of shards per node if no procedure is running. While a shard moves, no node has it, not even between two moves."""
-    counts = shard_counts(cluster)
-    return [counts] if is_idle(cluster) and sum(counts) == SHARD_TOTAL else []
+    counts = cluster.shard_counts()
+    return [counts] if is_idle(cluster) and sum(counts) == cluster.settings.shard_total else []
 
 
 @duration(60)
@@ -166,7 +155,7 @@ def growth(context: Any) -> Results:
     cluster.start_members()
     cluster.start_nodes()
     time.sleep(12)
-    results["three of four"] = shard_counts(cluster)
+    results["three of four"] = cluster.shard_counts()
     fourth = cluster.add_node()
     cluster.nodes[fourth].start()
     results["filled after the fourth"] = seconds_until("all Ready", cluster.is_ready, 40)
@@ -185,5 +174,5 @@ def growth(context: Any) -> Results:
     results["the fifth has shards after"] = seconds_until(
         "shards on the fifth", lambda: cluster.is_ready() and bool(cluster.shards_mapped_to(fifth)), 90
     )
-    results["five nodes"] = shard_counts(cluster)
+    results["five nodes"] = cluster.shard_counts()
     return results

@@ -10,7 +10,7 @@ from harness.cluster import Cluster
 from harness.process import wait_for
 from harness.web import send_request
 
-from stories.helpers import LEADER_KEY, Results, etcd_entries, seconds_until
+from stories.helpers import LEADER_KEY, Results, etcd_entries, revoke_lease, seconds_until
 from stories.markers import duration
 
 # HoraeMeta's default for the leader key's lease.
@@ -54,15 +54,11 @@ def elections(context: Any) -> Results:
     wait_for("all members report the new leader", lambda: cluster.leader() == cluster.members[new].name, 15)
     cluster.members[new].kill()
     survivors = [i for i in range(3) if i != new]
-    started = time.monotonic()
     wait_for("another leader of etcd", lambda: etcd_leader(cluster, survivors[0]) in survivors, 20, 0.1)
-    results["etcd's leader after"] = time.monotonic() - started
     key = etcd_entries(cluster, LEADER_KEY, survivors[0])[0]
     results["the key names the dead one"] = cluster.etcd(new).encode() in base64.b64decode(key["value"])
-    assert send_request("POST", cluster.etcd(survivors[0]) + "/v3/lease/revoke", {"ID": key["lease"]}).status == 200
-    revoked_at = time.monotonic()
-    wait_for("a leader that answers", lambda: all(serves_clusters(cluster, i) for i in survivors), 30, 0.1)
-    results["a leader after its key was taken away"] = time.monotonic() - revoked_at
+    revoke_lease(cluster, key, survivors[0])
+    results["a leader after its key was taken away"] = seconds_until("a leader that answers", lambda: all(serves_clusters(cluster, i) for i in survivors), 30)
     return results
 
 
@@ -103,7 +99,7 @@ def hung(context: Any) -> Results:
     time.sleep(LEADER_LEASE + 2)
     results["no leader"] = not any(serves_clusters(cluster, i) for i in range(3)) and etcd_leader(cluster, old) == old
     for entry in etcd_entries(cluster, LEADER_KEY):
-        assert send_request("POST", cluster.etcd(old) + "/v3/lease/revoke", {"ID": entry["lease"]}).status == 200
+        revoke_lease(cluster, entry, old)
     results["led again after"] = seconds_until("etcd's leader leads", lambda: serves_clusters(cluster, old), 20)
     results["old leader still reports itself"] = cluster.reported_leader(third) == cluster.etcd(third) and not serves_clusters(cluster, third)
     return results

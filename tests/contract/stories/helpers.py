@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 import time
-from typing import Any, Callable, Dict, List, Set
+from typing import Any, Callable, Dict, List, Set, Tuple
 
 from harness.cluster import NAME, Cluster
 from harness.process import wait_for
@@ -31,13 +31,17 @@ Results = Dict[str, Any]
 def create(cluster: Cluster, *tables: str) -> None:
     """Create tables. This also waits until the cluster is stable."""
     for table in tables:
-        wait_for("create " + table, lambda: try_create(cluster, table), 40, 0.3)  # noqa: B023
+        execute_create(cluster, CREATE % table)
 
 
-def try_create(cluster: Cluster, table: str) -> bool:
-    """Return True if the table exists. A refused attempt may have created it nevertheless, and the next one then reports this."""
-    reply = cluster.sql(0, CREATE % table)
-    return reply.status == 200 or "table already exists" in reply.text
+def execute_create(cluster: Cluster, statement: str) -> None:
+    """Repeat a CREATE until the table exists. A refused attempt may have created it nevertheless, and the next one then reports this."""
+
+    def try_create() -> bool:
+        reply = cluster.sql(0, statement)
+        return reply.status == 200 or "table already exists" in reply.text
+
+    wait_for("executed: " + statement, try_create, 40, 0.3)
 
 
 def create_table_per_shard(cluster: Cluster) -> List[str]:
@@ -54,6 +58,14 @@ def write(cluster: Cluster, tables: List[str], rows: int, first: int = 0) -> int
             reply = cluster.sql(number % len(cluster.nodes), INSERT % (table, FIRST_TIMESTAMP + number, number))
             assert reply.body == {"affected_rows": 1}, reply
     return rows * len(tables)
+
+
+def fill(cluster: Cluster, rows: int) -> Tuple[List[str], int]:
+    """Write rows to a new table on every shard, and wait until the cluster is idle. Return the tables and the number of inserts."""
+    tables = create_table_per_shard(cluster)
+    written = write(cluster, tables, rows)
+    wait_idle(cluster)
+    return tables, written
 
 
 def count(cluster: Cluster, tables: List[str], via: int = 0) -> int:
@@ -127,20 +139,27 @@ def wait_forgotten(cluster: Cluster, shards: Set[int], timeout: float = 30) -> f
 
 def revoke_locks(cluster: Cluster, node: int) -> None:
     """Revoke the leases of the node's shard locks in etcd."""
-    import base64
-
-    prefix = "/horaedb/%s/shards/" % NAME
-    body = {"key": base64.b64encode(prefix.encode()).decode(), "range_end": base64.b64encode(prefix[:-1].encode() + b"0").decode()}
-    for entry in send_request("POST", cluster.etcd(0) + "/v3/kv/range", body).body.get("kvs", []):
+    for entry in shard_locks(cluster):
         if cluster.node_name(node).encode() in base64.b64decode(entry["value"]):
-            assert send_request("POST", cluster.etcd(0) + "/v3/lease/revoke", {"ID": entry["lease"]}).status == 200
+            revoke_lease(cluster, entry)
+
+
+def revoke_lease(cluster: Cluster, entry: Dict[str, Any], via: int = 0) -> None:
+    assert send_request("POST", cluster.etcd(via) + "/v3/lease/revoke", {"ID": entry["lease"]}).status == 200
+
+
+def shard_locks(cluster: Cluster) -> List[Dict[str, Any]]:
+    return etcd_entries(cluster, "/horaedb/%s/shards/" % NAME, prefix=True)
+
+
+def lock_ttls(cluster: Cluster) -> List[int]:
+    """Return the remaining seconds of the shard locks in etcd."""
+    leases = [send_request("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in shard_locks(cluster)]
+    return [int(lease.get("TTL", 0)) for lease in leases]
 
 
 def shortest_lock_ttl(cluster: Cluster) -> int:
-    """Return the remaining seconds of the shard lock that expires first, or 0 if there is none."""
-    locks = etcd_entries(cluster, "/horaedb/%s/shards/" % NAME, prefix=True)
-    leases = [send_request("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in locks]
-    return min((int(lease.get("TTL", 0)) for lease in leases), default=0)
+    return min(lock_ttls(cluster), default=0)
 
 
 def to_base64(text: str) -> str:

@@ -15,18 +15,7 @@ from harness.cluster import NAME, Cluster
 from harness.process import Daemon, wait_for
 from harness.web import send_request
 
-from stories.helpers import (
-    HEARTBEAT_WAIT,
-    Results,
-    count,
-    create_table_per_shard,
-    etcd_entries,
-    seconds_until,
-    wait_forgotten,
-    wait_idle,
-    wait_recovered,
-    write,
-)
+from stories.helpers import HEARTBEAT_WAIT, Results, count, etcd_entries, fill, seconds_until, wait_forgotten, wait_idle, wait_recovered
 from stories.markers import duration
 from tests.support import heartbeats
 
@@ -92,9 +81,7 @@ def kept(context: Any) -> Results:
     """A data node is killed for 15 s, with keepers and, for comparison, without."""
     results: Results = {}
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 3)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 3)
     original_map = cluster.shard_map()
     keepers = [Keeper(cluster, index) for index in range(3)]
     try:

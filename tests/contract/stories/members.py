@@ -16,6 +16,7 @@ from stories.helpers import (
     Results,
     count,
     create_table_per_shard,
+    fill,
     seconds_until,
     shortest_lock_ttl,
     wait_idle,
@@ -70,9 +71,7 @@ def leaders(context: Any) -> Results:
     results["ready together in"] = time.monotonic() - started
     cluster.start_nodes()
     cluster.wait_ready()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 2)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 2)
     original_map = cluster.shard_map()
     remote_table = next(table for table in tables if table not in cluster.tables_on(0))
     with Reader(cluster, remote_table) as reader:
@@ -110,9 +109,7 @@ def quorum(context: Any) -> Results:
     """Two of three members are stopped, then all of them for longer than a node's expiry time."""
     results: Results = {}
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 1)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 1)
     original_map = cluster.shard_map()
     for index in (1, 2):
         cluster.members[index].kill()
@@ -123,7 +120,7 @@ def quorum(context: Any) -> Results:
     time.sleep(15)
     for member in cluster.members:
         member.start()
-    wait_for("members healthy", lambda: all(cluster.is_healthy(i) for i in range(3)), 40)
+    cluster.wait_members_healthy(40)
     cluster.wait_leader()
     wait_idle(cluster)
     results["same map"] = cluster.shard_map() == original_map
@@ -145,12 +142,10 @@ def late_renewals(context: Any) -> Results:
     # Renewals follow after a third of 30 s. etcd reports whole seconds, and a busy machine is late.
     results["renewed in time while all is well"] = _lowest_lock_ttl(cluster, 12) >= 17
     for index in (index for index in range(3) if index != cluster.leader_index()):
-        cluster.members[index].stop()
-        cluster.members[index].start()
+        cluster.members[index].restart()
         wait_for("the follower back", lambda: cluster.is_healthy(index), 20)  # noqa: B023
     results["late after"] = seconds_until("a late renewal", lambda: shortest_lock_ttl(cluster) <= 9, 40)
-    cluster.nodes[0].stop()
-    cluster.nodes[0].start()
+    cluster.nodes[0].restart()
     results["back after"] = wait_recovered(cluster, tables, 90)
     return dict(results, log=cluster.nodes[0].log(), restarts=cluster.nodes[0].restarts, read=count(cluster, tables))
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 from typing import Any, Dict, List, Set
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
@@ -10,11 +9,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
-from harness.cluster import CLIENT, NAME, Cluster
+from harness.cluster import CLIENT, GRPC, HTTP, META_HTTP, NAME, PEER, Cluster
 from harness.process import wait_for
-from harness.web import send_request, status_of
+from harness.web import status_of
 
-from stories.helpers import Results, count, create_table_per_shard, set_topology_type, wait_forgotten, wait_idle, write
+from stories.helpers import Results, count, fill, lock_ttls, set_topology_type, wait_forgotten
 from stories.markers import duration
 
 # Seconds. The panic occurs if less than a quarter of a lock's TTL is left.
@@ -29,9 +28,9 @@ def topology_of(cluster: Cluster) -> Topology:
             host="m%d" % (i + 1),
             name="m%d" % (i + 1),
             address=cluster.member_addr(i),
-            http_port=int(cluster.api(i).rsplit(":", 1)[1]),
+            http_port=META_HTTP,
             client_port=CLIENT,
-            peer_port=int(cluster.peer(i).rsplit(":", 1)[1]),
+            peer_port=PEER,
             data_dir=str(cluster.meta_data(i)),
             node_count=settings.node_count,
             shard_total=settings.shard_total,
@@ -57,8 +56,8 @@ def topology_of(cluster: Cluster) -> Topology:
             address=cluster.node_addr(i),
             server_addr=cluster.node_addr(i),
             bind_addr=cluster.node_addr(i),
-            http_port=int(cluster.db(i).rsplit(":", 1)[1]),
-            grpc_port=int(cluster.node_name(i).rsplit(":", 1)[1]),
+            http_port=HTTP,
+            grpc_port=GRPC,
             ports={},
             other_keys={},
             directories={},
@@ -86,9 +85,7 @@ def topology_of(cluster: Cluster) -> Topology:
 def start_recorded_cluster(context: Any, results: Results) -> Cluster:
     """Start a healthy cluster with rows in every shard, and record its assignment."""
     cluster: Cluster = context.cluster().start()
-    results["tables"] = create_table_per_shard(cluster)
-    results["written"] = write(cluster, results["tables"], 5)
-    wait_idle(cluster)
+    results["tables"], results["written"] = fill(cluster, 5)
     topology = topology_of(cluster)
     observation = observe(topology)
     verify.write_record(topology, observation, verify.assignment_of(topology, observation), 2.0)
@@ -96,23 +93,8 @@ def start_recorded_cluster(context: Any, results: Results) -> Cluster:
     return cluster
 
 
-def lock_ttls(cluster: Cluster) -> List[int]:
-    """Return the remaining seconds of the shard locks in etcd."""
-    keys = [base64.b64encode(("/horaedb/%s/shards%s" % (NAME, suffix)).encode()).decode() for suffix in "/0"]
-    locks = send_request("POST", cluster.etcd(0) + "/v3/kv/range", {"key": keys[0], "range_end": keys[1]}).body.get("kvs", [])
-    leases = [send_request("POST", cluster.etcd(0) + "/v3/lease/timetolive", {"ID": entry["lease"]}).body for entry in locks]
-    return [int(lease.get("TTL", 0)) for lease in leases]
-
-
 def wait_responding(cluster: Cluster, index: int) -> None:
-    wait_for("db%d to answer" % (index + 1), lambda: responds(cluster, index), 20)
-
-
-def responds(cluster: Cluster, index: int) -> bool:
-    try:
-        return status_of(cluster.db(index) + "/") == 200
-    except OSError:
-        return False
+    wait_for("db%d to answer" % (index + 1), lambda: status_of(cluster.db(index) + "/") == 200, 20)
 
 
 def record_final_state(cluster: Cluster, results: Results, repair: Repair) -> Results:
@@ -170,8 +152,7 @@ def eight_of_eight(context: Any) -> Results:
     results["proposal"] = proposal.sure and dict(proposal.shards) == dict(plan.lost)
     for host in plan.restart:
         index = int(host[2:]) - 1
-        cluster.nodes[index].stop()
-        cluster.nodes[index].start()
+        cluster.nodes[index].restart()
         wait_responding(cluster, index)
     # As on slow hosts: some lock of a previous process is about to expire, and reacquiring it then causes a panic.
     wait_for("a lock near its end", lambda: any(ttl < PANIC_TTL for ttl in lock_ttls(cluster)), 40, 0.3)

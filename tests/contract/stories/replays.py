@@ -23,11 +23,6 @@ TRANSIENT_TIMEOUT = 20.0
 Replies = Dict[str, Reply]
 
 
-def owner_of(cluster: Cluster, table: str) -> int:
-    """Return the index of the node that has the table."""
-    return next(i for i in range(len(cluster.nodes)) if table in cluster.tables_on(i))
-
-
 def nodes_by_address(cluster: Cluster, net: str) -> Dict[str, str]:
     return {"%s.%d:8831" % (net, 31 + i): cluster.node_name(i) for i in range(len(cluster.nodes))}
 
@@ -38,7 +33,7 @@ def replay_static(context: Any) -> Replies:
     create(cluster, *TABLES)
     for table in TABLES:
         assert cluster.sql(0, INSERT % (table, FIRST_TIMESTAMP, 100)).status == 200
-    db = owner_of(cluster, "demo")
+    db = cluster.owner_of("demo")
     remote_table = next(t for t in TABLES if t not in cluster.tables_on(db))
     replace = dict(nodes_by_address(cluster, "172.30.0"), t_e=remote_table)
     replies = {c.id: send(cluster, c, replace, db) for c in [*load("meta"), *load("db")]}
@@ -52,7 +47,7 @@ def wait_for_first_plan(cluster: Cluster) -> None:
 def wait_for_crash_and_recovery(cluster: Cluster) -> None:
     """Wait until the leader is back. The captured request makes it panic."""
     wait_for("a crash", lambda: any(member.exit_codes for member in cluster.members), 15)
-    wait_for("members healthy", lambda: all(cluster.is_healthy(i) for i in range(3)), 30)
+    cluster.wait_members_healthy(30)
     cluster.wait_leader()
     wait_for_first_plan(cluster)
 
@@ -64,11 +59,6 @@ def lose_the_map(cluster: Cluster) -> None:
     cluster.proxy.unreachable = False
     # Heartbeats arrive again, with the same contents as before.
     time.sleep(5)
-
-
-def restart_a_node(cluster: Cluster) -> None:
-    cluster.nodes[0].stop()
-    cluster.nodes[0].start()
 
 
 def freeze(cluster: Cluster) -> None:
@@ -99,9 +89,9 @@ PREPARATIONS: Dict[str, Prepare] = {
     "transfer leader, wrong old leader": unfreeze,
     "diagnose, all well": wait_idle,
     "node shards, all well": wait_idle,
-    "diagnose, a node just came back and its shards are not open yet": restart_a_node,
-    "node shards, three shards have no node": lambda cluster: (wait_idle(cluster), restart_a_node(cluster)),
-    "db shards, opening": lambda cluster: (wait_idle(cluster), restart_a_node(cluster)),
+    "diagnose, a node just came back and its shards are not open yet": lambda cluster: cluster.nodes[0].restart(),
+    "node shards, three shards have no node": lambda cluster: (wait_idle(cluster), cluster.nodes[0].restart()),
+    "db shards, opening": lambda cluster: (wait_idle(cluster), cluster.nodes[0].restart()),
     "drop node shards in a dynamic cluster": wait_idle,
     "get enableSchedule after a leader change": freeze_and_change_leader,
     "node shards, mapping lost while all nodes serve": lambda cluster: (wait_idle(cluster), lose_the_map(cluster)),

@@ -29,7 +29,7 @@ class Outcome:
     seconds: float
 
 
-def run_process(command: List[str], environment: Optional[Dict[str, str]] = None, timeout: float = 15) -> Outcome:
+def run_process(command: List[str], environment: Optional[Dict[str, str]] = None) -> Outcome:
     started = time.monotonic()
     process = subprocess.Popen(
         command,
@@ -40,7 +40,7 @@ def run_process(command: List[str], environment: Optional[Dict[str, str]] = None
         env=dict(os.environ, **environment or {}),
     )
     try:
-        out, err = process.communicate(timeout=timeout)
+        out, err = process.communicate(timeout=15)
         code: Optional[int] = process.returncode
     except subprocess.TimeoutExpired:
         process.kill()
@@ -57,16 +57,13 @@ class ConfigRunner:
         self._binary: str = context.binaries.db
         self._cluster = cluster
 
-    def db(self, text: str, environment: Optional[Dict[str, str]] = None, timeout: float = 15) -> Outcome:
+    def db(self, text: str, environment: Optional[Dict[str, str]] = None) -> Outcome:
         path = self._root / "try.toml"
         path.write_text(text)
-        return run_process([self._binary, "-c", str(path)], environment, timeout)
+        return run_process([self._binary, "-c", str(path)], environment)
 
     def config_text(self, **changes: Dict[str, Any]) -> str:
-        tables = self._cluster.node_config(0)
-        for name, values in changes.items():
-            tables.setdefault(name.replace("__", "."), {}).update(values)
-        return to_toml(tables)
+        return to_toml(self._cluster.node_config(0, **changes))
 
     def config_with_wal(self, table: Dict[str, Any]) -> str:
         return to_toml(dict(self._cluster.node_config(0), **{"analytic.wal": table}))

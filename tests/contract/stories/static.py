@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from typing import Any, Dict, Tuple
+from typing import Any, Dict
 
 from harness.cluster import UNUSED_ADDRESS
 from harness.process import wait_for
@@ -15,6 +15,7 @@ from stories.helpers import (
     create,
     create_table_per_shard,
     diagnose,
+    fill,
     set_topology_type,
     shortest_lock_ttl,
     transfer,
@@ -65,9 +66,7 @@ def away_too_long(context: Any) -> Results:
     """A node is down for more than ten seconds. Its shards don't return until they are repaired."""
     results: Results = {}
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 5)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 5)
     original_map = cluster.shard_map()
     lost_shards, node_tables = cluster.shards_mapped_to(2), cluster.tables_on(2)
     started = time.monotonic()
@@ -138,9 +137,7 @@ def planned_downtime(context: Any) -> Results:
     """The leadership moves right after a node was stopped: a new leader expires only nodes that have sent it a heartbeat."""
     results: Results = {}
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    results["written"] = write(cluster, tables, 3)
-    wait_idle(cluster)
+    tables, results["written"] = fill(cluster, 3)
     original_map = cluster.shard_map()
     cluster.nodes[0].kill()
     time.sleep(3)
@@ -163,10 +160,6 @@ def planned_downtime(context: Any) -> Results:
     return results
 
 
-def shard_counts(cluster: Any) -> Tuple[int, ...]:
-    return tuple(len(cluster.shards_mapped_to(i)) for i in range(len(cluster.nodes)))
-
-
 @duration(35)
 def node_counts(context: Any) -> Results:
     """A node count that is too low, and one that is too high. The nodes start one after the other."""
@@ -179,7 +172,12 @@ def node_counts(context: Any) -> Results:
             cluster.nodes[index].start()
         time.sleep(9)
     create(low, "one")
-    return {"too low": shard_counts(low), "too high": shard_counts(high), "create, too high": high.sql(0, CREATE_ONE), "nodes say": high.shards(0)}
+    return {
+        "too low": tuple(low.shard_counts()),
+        "too high": tuple(high.shard_counts()),
+        "create, too high": high.sql(0, CREATE_ONE),
+        "nodes say": high.shards(0),
+    }
 
 
 @duration(60)
@@ -188,8 +186,7 @@ def upstream_defaults(context: Any) -> Results:
     cluster = context.cluster(lease="10s", timeout="5s", fast_reacquire=False).start()
     tables = create_table_per_shard(cluster)
     write(cluster, tables, 1)
-    cluster.nodes[0].stop()
-    cluster.nodes[0].start()
+    cluster.nodes[0].restart()
     time.sleep(1)
     seconds = 1 + wait_recovered(cluster, tables)
     return {"back after": seconds, "log": cluster.nodes[0].log(), "read": count(cluster, tables)}
@@ -199,13 +196,10 @@ def upstream_defaults(context: Any) -> Results:
 def restarted_again_and_again(context: Any) -> Results:
     """The same node is restarted each time as soon as the cluster is healthy. A reacquired lock keeps its old lease, which is about to expire."""
     cluster = context.cluster().start()
-    tables = create_table_per_shard(cluster)
-    write(cluster, tables, 1)
-    wait_idle(cluster)
+    tables, _ = fill(cluster, 1)
     started = time.monotonic()
     while PANIC not in cluster.nodes[0].log() and time.monotonic() - started < 60:
-        cluster.nodes[0].stop()
-        cluster.nodes[0].start()
+        cluster.nodes[0].restart()
         wait_for("the next round", lambda: cluster.is_ready() or PANIC in cluster.nodes[0].log(), 30)
     results: Results = {"panicked after": time.monotonic() - started, "log": cluster.nodes[0].log()}
     wait_recovered(cluster, tables, 90)

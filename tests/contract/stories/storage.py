@@ -35,8 +35,7 @@ def object_store_away(context: Any) -> Results:
         results["acknowledged without a bucket"] = write(cluster, ["old", "unsafe"], 1, first=5)
         results["flush without a bucket"] = flush(cluster, 0)
     results["flush with the bucket again"] = flush(cluster, 0)
-    cluster.nodes[0].stop()
-    cluster.nodes[0].start()
+    cluster.nodes[0].restart()
     cluster.wait_ready()
     results["flush after a restart"] = flush(cluster, 0)
     store_settings = cluster.node_config(0)["analytic.storage.object_store"]
