@@ -122,7 +122,7 @@ class Etcd:
 
         Without `linearizable`, a member that is cut off would return its own outdated list. Such a member and a learner fail instead.
         """
-        return self._request("/v3/cluster/member/list", {"linearizable": True}, lambda answer: tuple(_member(entry) for entry in answer["members"]))
+        return self._request("/v3/cluster/member/list", {"linearizable": True}, lambda answer: tuple(_parse_member(entry) for entry in answer["members"]))
 
     def remove_member(self, member_id: int) -> None:
         """Remove a member by its ID, because a member that never started has no name."""
@@ -282,7 +282,7 @@ def _parse_status(answer: Any) -> Status:
     )
 
 
-def _member(answer: Any) -> EtcdMember:
+def _parse_member(answer: Any) -> EtcdMember:
     return EtcdMember(
         id=int(answer["ID"]),
         name=str(answer.get("name", "")),
@@ -292,16 +292,16 @@ def _member(answer: Any) -> EtcdMember:
     )
 
 
-def _stored(entry: Any) -> Stored:
+def _parse_stored(entry: Any) -> Stored:
     return Stored(base64.b64decode(entry.get("value", "")).decode(errors="surrogateescape"), int(entry["mod_revision"]), int(entry.get("lease", 0)))
 
 
 def _first(answer: Any) -> Optional[Stored]:
-    return next((_stored(entry) for entry in answer.get("kvs", [])), None)
+    return next((_parse_stored(entry) for entry in answer.get("kvs", [])), None)
 
 
 def _stored_by_key(answer: Any) -> Dict[str, Stored]:
-    return {base64.b64decode(entry["key"]).decode(): _stored(entry) for entry in answer.get("kvs", [])}
+    return {base64.b64decode(entry["key"]).decode(): _parse_stored(entry) for entry in answer.get("kvs", [])}
 
 
 def _if_unchanged(key: str, revision: int, operation: Any) -> Any:

@@ -67,7 +67,7 @@ class HoraeMeta:
 
     def clusters(self) -> Tuple[ClusterEntry, ...]:
         """Return all clusters. The list may also be empty for a moment after an election."""
-        return self._read("GET", "/api/v1/clusters", None, lambda data: tuple(_entry(entry) for entry in data or ()))
+        return self._read("GET", "/api/v1/clusters", None, lambda data: tuple(_parse_cluster(entry) for entry in data or ()))
 
     def shard_nodes(self, cluster: str) -> Dict[int, Tuple[str, ...]]:
         """Return shard -> names of its data nodes, with repetitions."""
@@ -84,7 +84,7 @@ class HoraeMeta:
     def tables(self, cluster: str, shards: Sequence[int]) -> Dict[int, Tuple[TableEntry, ...]]:
         """Return shard -> its tables. HoraeMeta 2.1.0 always includes shard 0."""
         body = {"clusterName": cluster, "shardIDs": list(shards)}
-        return self._read("POST", "/api/v1/getShardTables", body, _tables)
+        return self._read("POST", "/api/v1/getShardTables", body, _parse_tables)
 
     def unmap(self, cluster: str, shards: Sequence[int]) -> None:
         """Delete the mapping of these shards to data nodes. The nodes aren't notified."""
@@ -135,7 +135,7 @@ class HoraeMeta:
     def schedules_dynamically(self, cluster: str) -> bool:
         """Return True if the dynamic scheduler runs, which may differ from the type in the metadata. Only this scheduler can be frozen."""
         try:
-            self._request("GET", "/debug/clusters/%s/enableSchedule" % cluster)
+            self.frozen(cluster)
         except BadAnswer as error:
             if "invalid topology type" in error.reason:
                 return False
@@ -166,7 +166,7 @@ class HoraeMeta:
         return parse_answer(self._daemon.url + path, data, parse)
 
 
-def _entry(entry: Any) -> ClusterEntry:
+def _parse_cluster(entry: Any) -> ClusterEntry:
     return ClusterEntry(
         name=str(entry["Name"]),
         min_node_count=int(entry["MinNodeCount"]),
@@ -195,9 +195,9 @@ def _parse_affinities(data: Any) -> Dict[int, int]:
     return {int(entry["shardID"]): int(entry["numAllowedOtherShards"]) for entry in data["rebalanced_scheduler"]["Affinities"] or []}
 
 
-def _tables(data: Any) -> Dict[int, Tuple[TableEntry, ...]]:
-    return {int(shard): tuple(map(_table, entry["Tables"] or [])) for shard, entry in data.items()}
+def _parse_tables(data: Any) -> Dict[int, Tuple[TableEntry, ...]]:
+    return {int(shard): tuple(map(_parse_table, entry["Tables"] or [])) for shard, entry in data.items()}
 
 
-def _table(entry: Any) -> TableEntry:
+def _parse_table(entry: Any) -> TableEntry:
     return TableEntry(id=int(entry["ID"]), name=str(entry["Name"]), created=int(entry.get("CreatedAt", 0)) / 1000)

@@ -41,7 +41,7 @@ Result = TypeVar("Result")
 
 
 # Statuses that other programs return for unknown requests. The daemons hardly ever return them for ours.
-STRANGE = (301, 302, 400, 401, 403, 404, 405, 501)
+FOREIGN_STATUSES = (301, 302, 400, 401, 403, 404, 405, 501)
 
 # Errors of this host, which don't concern the requested daemon.
 LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOMEM, errno.ENOBUFS, errno.EADDRNOTAVAIL, errno.EPERM)
@@ -116,7 +116,7 @@ class Answer:
     @property
     def strange(self) -> bool:
         """True if the answer seems to come from another program."""
-        return self.status in STRANGE or self.body.lstrip()[:1] not in (b"", b"{", b"[")
+        return self.status in FOREIGN_STATUSES or self.body.lstrip()[:1] not in (b"", b"{", b"[")
 
     def bad(self, reason: str) -> BadAnswer:
         return BadAnswer(self.url, reason, self.status)
@@ -141,10 +141,10 @@ class Client:
             with contextlib.ExitStack() as cleanup:
                 cleanup.callback(connection.close)
                 if connection.sock is not None:
-                    connection.sock.settimeout(self._patience())
+                    connection.sock.settimeout(self._socket_timeout())
                 data = None if body is None else json.dumps(body).encode()
                 connection.request(method, path, data, dict(headers or {}, Connection="keep-alive" if keep_alive else "close"))
-                answer = self._answer(url, connection)
+                answer = self._read_answer(url, connection)
                 if keep_alive and connection.sock is not None:
                     idle[address] = connection
                     cleanup.pop_all()
@@ -157,7 +157,7 @@ class Client:
                 # A restart of the daemon closes the connection. Only a new connection shows whether the daemon is reachable.
                 with contextlib.suppress(ConnectionError):
                     return send(idle.pop(address))
-            return send(http.client.HTTPConnection(host, port, timeout=self._patience()))
+            return send(http.client.HTTPConnection(host, port, timeout=self._socket_timeout()))
         except (OSError, ValueError, http.client.HTTPException) as error:
             error_class = TimedOut if isinstance(error, socket.timeout) else Unreachable
             not_sent = isinstance(error, socket.gaierror) or getattr(error, "errno", None) in LOCAL_ERRORS
@@ -169,13 +169,13 @@ class Client:
     def connect(self, host: str, port: int) -> None:
         """Open a TCP connection and close it again. Raises Unreachable."""
         try:
-            socket.create_connection((host, port), timeout=self._patience()).close()
+            socket.create_connection((host, port), timeout=self._socket_timeout()).close()
         except (OSError, ValueError) as error:
             raise Unreachable("%s:%d" % (host, port), self._reason(error)) from error
 
-    def _answer(self, url: str, connection: http.client.HTTPConnection) -> Answer:
+    def _read_answer(self, url: str, connection: http.client.HTTPConnection) -> Answer:
         sock = connection.sock
-        sock.settimeout(self._patience())
+        sock.settimeout(self._socket_timeout())
         response = connection.getresponse()
         body: List[bytes] = []
         size = 0
@@ -183,7 +183,7 @@ class Client:
             # Since Python 3.13 the read that completes Content-Length closes the response and its socket.
             chunk = b""
             if not response.isclosed():
-                sock.settimeout(self._patience())
+                sock.settimeout(self._socket_timeout())
                 chunk = response.read1(65536)
             if not chunk:
                 if response.length:
@@ -194,7 +194,7 @@ class Client:
             size += len(chunk)
         raise ValueError("its answer is longer than %d bytes" % MAX_BODY)
 
-    def _patience(self) -> float:
+    def _socket_timeout(self) -> float:
         remaining = self.left()
         if remaining <= 0:
             raise socket.timeout()

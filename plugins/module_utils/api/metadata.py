@@ -36,13 +36,13 @@ def number_field(value: bytes, field_number: int) -> Optional[int]:
     offset = 0
     try:
         while offset < len(value):
-            field, offset = _varint(value, offset)
+            field, offset = varint(value, offset)
             if field & 7 == 0:
-                number, offset = _varint(value, offset)
+                number, offset = varint(value, offset)
                 if field >> 3 == field_number:
                     return number
             elif field & 7 == 2:
-                length, offset = _varint(value, offset)
+                length, offset = varint(value, offset)
                 offset += length
             else:
                 return None
@@ -51,7 +51,8 @@ def number_field(value: bytes, field_number: int) -> Optional[int]:
     return None
 
 
-def _varint(value: bytes, offset: int) -> Tuple[int, int]:
+def varint(value: bytes, offset: int) -> Tuple[int, int]:
+    """Return the protobuf integer at `offset`, and the offset after it. Raises IndexError if the value ends before."""
     number = shift = 0
     while value[offset] & 128:
         number |= (value[offset] & 127) << shift

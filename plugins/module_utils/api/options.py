@@ -27,10 +27,9 @@ def topology_of(params: Mapping[str, Any]) -> Topology:
     if params["request_timeout"] <= 0:
         raise ValueError("request_timeout has to be more than 0 seconds")
     try:
-        topology = Topology.from_dict(params["topology"])
+        return Topology.from_dict(params["topology"])
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise ValueError(
             "option topology isn't what horaedb.cluster.topology_check returns as `topology` (%s: %s): pass on its registered result"
             % (type(error).__name__, error)
         ) from None
-    return topology

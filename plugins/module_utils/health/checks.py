@@ -200,7 +200,7 @@ def cluster_problems(topology: Topology, observation: Observation, without: Opti
         counts = (topology.cluster, entry.shard_total, topology.shard_total)
         findings.append(Problem(CLUSTER, "cluster %s was created with %d shards, but the inventory has %d" % counts))
     if cluster.view is not None:
-        findings += _Shards(topology, observation, cluster, entry, cluster.view, without, lost).problems()
+        findings += _ShardCheck(topology, observation, cluster, entry, cluster.view, without, lost).problems()
     return findings
 
 
@@ -256,7 +256,7 @@ def node_named(topology: Topology, name: str) -> str:
 
 
 @dataclass(frozen=True)
-class _Shards:
+class _ShardCheck:
     """A check of every shard with the shard map, the record, the diagnosis and the data nodes' own reports."""
 
     topology: Topology
@@ -272,11 +272,11 @@ class _Shards:
         shards: Dict[Tuple[str, str], List[int]] = {}
         all_shards = {*range(self.entry.shard_total), *self.view, *(self.cluster.unregistered or ()), *(self.cluster.unready or {})}
         for shard in sorted(all_shards):
-            for problem in self._troubles(shard):
+            for problem in self._shard_problems(shard):
                 shards.setdefault(problem, []).append(shard)
         return [Problem(kind, "%s %s" % (_shards_subject(ids), text)) for (kind, text), ids in shards.items()]
 
-    def _troubles(self, shard: int) -> Iterator[Tuple[str, str]]:
+    def _shard_problems(self, shard: int) -> Iterator[Tuple[str, str]]:
         """Yield (kind, predicate of a sentence) for each problem of one shard."""
         names = self.view.get(shard, ())
         if shard >= self.entry.shard_total:

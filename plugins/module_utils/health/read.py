@@ -42,7 +42,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment, cures, downtime
 
 # For a moment after an election the leader returns an empty list of clusters, so the request is repeated. Callers handle longer delays.
-EMPTY_LIST_ASKED = 3
+EMPTY_LIST_ATTEMPTS = 3
 EMPTY_LIST_PAUSE = 0.2
 
 # Seconds between two readings during an election.
@@ -169,7 +169,7 @@ def _read_member(
     # With `identify`, the other members' lists are read too, because the leader may not be in the inventory.
     etcd_members = answers.requests.read(etcd.members) if leads_etcd or (identify and healthy and status is not None and not status.learner) else None
     simulator, version = identity(client, meta.url) if identify and answers.reachable else (False, None)
-    routed = ask_routed(member, leader_url, *((SUSPECT_TIMEOUT, 1) if suspect else (ROUTED_TIMEOUT, ROUTED_ASKED)))
+    routed = _probe_if_leader(member, leader_url, suspect)
     # A slow request has used up the common time limit.
     cluster_client = client if routed in (LeaderProbe.UNASKED, LeaderProbe.ANSWERED, LeaderProbe.EMPTY) else Client(timeout)
     return MemberReading(
@@ -193,11 +193,12 @@ def _read_member(
     )
 
 
-def ask_routed(member: Member, leader_url: str, timeout: float = ROUTED_TIMEOUT, times: int = ROUTED_ASKED) -> LeaderProbe:
+def _probe_if_leader(member: Member, leader_url: str, suspect: bool) -> LeaderProbe:
     """Send a request that only a leader answers, if the member names itself the leader. Followers would forward the request."""
     if leader_url.rstrip("/") not in member.leader_urls:
         return LeaderProbe.UNASKED
-    detector = HangDetector(times)
+    timeout, attempts = (SUSPECT_TIMEOUT, 1) if suspect else (ROUTED_TIMEOUT, ROUTED_ASKED)
+    detector = HangDetector(attempts)
     while detector.symptom(time.monotonic()) is None:
         try:
             clusters = probe_leader(member.api, timeout)
@@ -283,9 +284,9 @@ def _read_records(etcd: Etcd, name: str, all_records: bool) -> Mapping[str, Stor
 
 
 def _cluster_list(client: Client, api: HoraeMeta) -> Tuple[ClusterEntry, ...]:
-    for attempt in range(EMPTY_LIST_ASKED):
+    for attempt in range(EMPTY_LIST_ATTEMPTS):
         entries = api.clusters()
-        if entries or attempt == EMPTY_LIST_ASKED - 1 or client.left() <= EMPTY_LIST_PAUSE:
+        if entries or attempt == EMPTY_LIST_ATTEMPTS - 1 or client.left() <= EMPTY_LIST_PAUSE:
             break
         time.sleep(EMPTY_LIST_PAUSE)
     return entries

@@ -27,8 +27,8 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
     entry = observation.cluster.entry if observation.cluster else None
     shards = shards_by_host(topology, observation)
     problems = [str(problem) for problem in checks.problems(topology, observation)]
-    members = {m.host: m for m in observation.members}
-    nodes = {n.host: n for n in observation.nodes}
+    members = {m.host: observation.member(m.host) or MemberStatus(m.host) for m in topology.members}
+    nodes = {n.host: observation.node(n.host) or NodeStatus(n.host) for n in topology.nodes}
     downtimes = observation.cluster.downtimes if observation.cluster else {}
     serving = [node for node in topology.nodes if checks.node_problem(topology, observation, node.host) is None]
     return {
@@ -43,10 +43,10 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
                 "name": m.name,
                 "address": m.api.url,
                 "healthy": checks.member_problem(topology, observation, m.host) is None,
-                "state": members.get(m.host, MemberStatus(m.host)).state.value,
+                "state": members[m.host].state.value,
                 "leads": m.host == observation.leader,
-                "version": members.get(m.host, MemberStatus(m.host)).version,
-                "etcd_version": members.get(m.host, MemberStatus(m.host)).etcd_version,
+                "version": members[m.host].version,
+                "etcd_version": members[m.host].etcd_version,
             }
             for m in topology.members
         },
@@ -56,8 +56,8 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
                 "address": n.http.url,
                 "healthy": n in serving,
                 "shards": list(shards[n.host]),
-                "lacks": [shard for shard in shards[n.host] if (nodes.get(n.host, NodeStatus(n.host)).shards or {}).get(shard) != READY],
-                "version": nodes.get(n.host, NodeStatus(n.host)).version,
+                "lacks": [shard for shard in shards[n.host] if (nodes[n.host].shards or {}).get(shard) != READY],
+                "version": nodes[n.host].version,
                 "downtime": str(downtimes[n.host]) if n.host in downtimes else None,
             }
             for n in topology.nodes

@@ -61,7 +61,7 @@ SQL_TIMEOUT = 5.0
 FLUSH_TIMEOUT = 60.0
 
 # HoraeDB returns 400 both for a missing table and for a table that it can't route to yet. 5xx and 429 can be temporary too. All other errors are permanent.
-PASSING = (400, 429, 500, 502, 503, 504)
+TEMPORARY_STATUSES = (400, 429, 500, 502, 503, 504)
 
 Result = TypeVar("Result")
 
@@ -97,14 +97,14 @@ class WriteReadTest:
     `is_complete`: returns True if the cluster's shards have no problems. Only then can a missing table be half created.
     """
 
-    def __init__(self, topology: Topology, is_complete: Callable[[], bool], nonce: Optional[str] = None, login: Optional[Login] = None) -> None:
+    def __init__(self, topology: Topology, is_complete: Callable[[], bool], login: Optional[Login] = None) -> None:
         self._login = login
         self._topology = topology
         self._nodes = topology.nodes
-        self._whole = is_complete
-        self._nonce = nonce or secrets.token_hex(8)
+        self._is_complete = is_complete
+        self._nonce = secrets.token_hex(8)
         self._tables = list(TABLES)
-        self._forgotten = ""  # the table whose metadata was deleted
+        self._deleted_table = ""
         self._rounds = 0
         self._missing_since: Optional[float] = None
         self._elapsed = 0.0
@@ -148,15 +148,15 @@ class WriteReadTest:
         try:
             self._sql(self._nodes[0], CREATE % self._tables[0])
         except _Refused as refusal:
-            if self._elapsed - self._missing_since >= HALF_MADE_AFTER and self._whole() and self._nobody_has_it():
-                self._leave_half_made(refusal)
+            if self._elapsed - self._missing_since >= HALF_MADE_AFTER and self._is_complete() and self._is_missing_everywhere():
+                self._recover_half_made(refusal)
             raise
         except _NotYet:
             # HoraeMeta doesn't answer, so the table may exist.
             self._missing_since = None
             raise
 
-    def _nobody_has_it(self) -> bool:
+    def _is_missing_everywhere(self) -> bool:
         """Return True if every data node reports the table as missing. Otherwise only the first node can't find it."""
 
         def lacks_table(node: Node) -> bool:
@@ -171,16 +171,16 @@ class WriteReadTest:
         answers = run_parallel({node: partial(lacks_table, node) for node in self._nodes}, SQL_TIMEOUT)
         return len(answers) == len(self._nodes) and all(answers.values())
 
-    def _leave_half_made(self, refusal: _Refused) -> None:
+    def _recover_half_made(self, refusal: _Refused) -> None:
         table = self._tables[0]
         reason = "%s. %s" % (refusal, REMEDY)
-        if refusal.exists() and self._forgotten != table:
+        if refusal.exists() and self._deleted_table != table:
             try:
-                self._forget(table)
+                self._delete_metadata(table)
             except CallFailed as error:
                 reason = "its metadata couldn't be deleted in HoraeMeta: %s" % error
             else:
-                self._forgotten = table
+                self._deleted_table = table
                 self._missing_since = None
                 self.notes.append(
                     "table %s of the write-read test was incomplete: HoraeMeta listed it, but the data node of its shard didn't have it. "
@@ -192,7 +192,7 @@ class WriteReadTest:
             self._missing_since = None
             self.notes.append("table %s of the write-read test is incomplete, so %s is used: %s" % (table, self._tables[0], reason))
 
-    def _forget(self, table: str) -> None:
+    def _delete_metadata(self, table: str) -> None:
         """Delete a table's metadata in HoraeMeta. Raises CallFailed."""
         for member in self._topology.members[:-1]:
             try:
@@ -203,7 +203,7 @@ class WriteReadTest:
         HoraeMeta(self._topology.members[-1].api, Client()).delete_table(self._topology.cluster, table)
 
     def _flush(self) -> None:
-        for node, failed_tables in self._everywhere(_flush, FLUSH_TIMEOUT).items():
+        for node, failed_tables in self._on_every_node(_flush, FLUSH_TIMEOUT).items():
             if failed_tables:
                 raise WriteReadFailed(
                     "data node %s couldn't flush %s to its storage. Check its log for a full disk or an error of the object store. After one failure, "
@@ -212,7 +212,7 @@ class WriteReadTest:
                 )
 
     def _select(self) -> None:
-        for node, answer in self._everywhere(lambda node: self._sql(node, SELECT % self._tables[0]), SQL_TIMEOUT).items():
+        for node, answer in self._on_every_node(lambda node: self._sql(node, SELECT % self._tables[0]), SQL_TIMEOUT).items():
             if answer == {"rows": [{"nonce": self._nonce}]}:
                 continue
             message = "SELECT through data node %s should have read back the row with nonce %s and answered %s" % (
@@ -229,7 +229,7 @@ class WriteReadTest:
     def _sql(self, node: Node, statement: str) -> Any:
         return _request_json(node, statement.split()[0], lambda: HoraeDB(node.http, Client(SQL_TIMEOUT)).sql(statement, self._login))
 
-    def _everywhere(self, request: Callable[[Node], Result], timeout: float) -> Dict[Node, Result]:
+    def _on_every_node(self, request: Callable[[Node], Result], timeout: float) -> Dict[Node, Result]:
         answers = run_parallel({node: partial(request, node) for node in self._nodes}, timeout)
         for node in self._nodes:
             if node not in answers:
@@ -262,6 +262,6 @@ def _request_json(node: Node, action: str, request: Callable[[], Answer]) -> Any
         # The second form comes from the data node to which the statement was forwarded.
         if answer.status == 401 or "status: Unauthenticated" in answer.text:
             raise WriteReadFailed("%s. %s" % (message.rstrip("."), WRONG_LOGIN)) from error
-        if answer.status in PASSING:
+        if answer.status in TEMPORARY_STATUSES:
             raise _Refused(message, answer.text) from error
         raise WriteReadFailed(message) from error

@@ -78,8 +78,8 @@ class Heartbeats:
         self._prefix = ""
         self.period = longest_period(topology)
 
-    def listen(self, max_seconds: float, enough: int = 0) -> HeartbeatSample:
-        """Observe heartbeats for at most `max_seconds`, or until `enough` data nodes have sent one. Raises CallFailed.
+    def listen(self, first_only: bool = False) -> HeartbeatSample:
+        """Observe heartbeats for one period, or only until the first heartbeat arrives. Raises CallFailed.
 
         Returns at once if HoraeMeta doesn't write heartbeats to etcd.
         """
@@ -88,7 +88,7 @@ class Heartbeats:
         read_at = self._clock.monotonic()
         arrivals: Dict[str, float] = {}
         clock_offsets: List[float] = []
-        while previous and read_at - start < max_seconds and not 0 < enough <= len(arrivals):
+        while previous and read_at - start < self.period + 2 * POLL_INTERVAL and not (first_only and arrivals):
             self._clock.sleep(POLL_INTERVAL)
             now, records = self._clock.monotonic(), self._read()
             for key, stored in records.items():
@@ -122,7 +122,7 @@ def wait_for_gap(topology: Topology, leader: Member, timeout: float = REQUEST_TI
         return None
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        sample = heartbeats.listen(heartbeats.period + 2 * POLL_INTERVAL)
+        sample = heartbeats.listen()
     except CallFailed:
         return None
     if not sample.arrivals:
@@ -149,7 +149,7 @@ def remember(topology: Topology, leader: Member, began: float, timeout: float = 
     """Record when `leader` began to lead; `began` is by this process's clock. Without a record, a later restart needs another move."""
     heartbeats = Heartbeats(topology, leader, timeout, clock)
     try:
-        sample = heartbeats.listen(heartbeats.period + 2 * POLL_INTERVAL, enough=1)
+        sample = heartbeats.listen(first_only=True)
         if sample.ahead is not None:
             etcd = Etcd(leader.etcd, Client(timeout))
             etcd.put(key(topology.cluster), LeadershipStart(leader.host, etcd.status().term, began + sample.ahead).to_json())
@@ -166,7 +166,7 @@ def until_tick(topology: Topology, leader: Member, before: float, timeout: float
         leadership = LeadershipStart.from_json(stored.value) if stored else None
         if leadership is None or (leadership.leader, leadership.term) != (leader.host, etcd.status().term):
             return None
-        sample = heartbeats.listen(heartbeats.period + 2 * POLL_INTERVAL, enough=1)
+        sample = heartbeats.listen(first_only=True)
     except CallFailed:
         return None
     if sample.ahead is None:

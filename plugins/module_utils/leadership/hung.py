@@ -62,10 +62,10 @@ class Cure:
         if leader_state is None or member is None:
             return None
         if leader_state.hung:
-            return self._hand_on(observation, member, is_preferred)
+            return self._hand_over(observation, member, is_preferred)
         return self._release(member) if observation.leader is None else None
 
-    def _hand_on(self, observation: Observation, leader: Member, is_preferred: Callable[[str], bool]) -> Optional[str]:
+    def _hand_over(self, observation: Observation, leader: Member, is_preferred: Callable[[str], bool]) -> Optional[str]:
         target = successor(self._topology, observation, leader.host, is_preferred)
         if target is None or self._moves >= MOVES:
             return None
@@ -111,15 +111,11 @@ def release_leader_key(topology: Topology, leader: Member, timeout: float) -> Op
     This is safe, because only etcd's leader can lead HoraeMeta. Raises CallFailed.
     """
     etcd = Etcd(leader.etcd, Client(timeout))
-    stored = etcd.get(leader_key(topology))
+    stored = etcd.get(metadata.leader_key(topology.root_path))
     if stored is None or not stored.lease or _is_key_of(stored.raw, leader):
         return None
     handover.revoke_leader_key(etcd, stored.lease)
     return next((member.host for member in topology.members if _is_key_of(stored.raw, member)), "a member that the inventory doesn't have")
-
-
-def leader_key(topology: Topology) -> str:
-    return metadata.leader_key(topology.root_path)
 
 
 def _is_key_of(value: bytes, member: Member) -> bool:

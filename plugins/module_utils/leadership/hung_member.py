@@ -16,7 +16,7 @@ from typing import List, Optional, Protocol, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import through_any
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.stalls import etcd_leader
@@ -54,19 +54,16 @@ class HungMember:
     host: str
     service: MemberUnit
     timeout: float = REQUEST_TIMEOUT
-    clock: Clock = time
     killed: int = 0
     steps: List[str] = field(default_factory=list)
     others: Tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         """Raise ValueError if the host has no member."""
-        if self.topology.member(self.host) is None:
-            members = ", ".join(member.host for member in self.topology.members)
-            raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (self.host, members))
-        self._cure = Cure(self.topology, self.timeout, self.clock)
+        self._name = transfer.require_member(self.topology, self.host).name
+        self._cure = Cure(self.topology, self.timeout)
         self._hung_since: Optional[float] = None
-        self._why = ""
+        self._symptom = ""
         self._last_kill: Optional[Tuple[str, float]] = None
 
     def observe(self) -> Observation:
@@ -77,7 +74,7 @@ class HungMember:
 
         Afterwards `others` lists the hosts of other hung members. They have to be ended on their own hosts.
         """
-        waited = wait(self._poll, timeout, INTERVAL, clock=self.clock)
+        waited = wait(self._poll, timeout, INTERVAL)
         if waited.missing is not None:
             raise TransferRefused("after %.0f s: %s" % (waited.elapsed, "; ".join([*self.steps, waited.missing])))
         if self.killed:
@@ -92,7 +89,7 @@ class HungMember:
         leader_state = etcd_leader(observation)
         if state is not None and state.hung:
             self._hung_since = elapsed if self._hung_since is None else self._hung_since
-            self._why = checks.sign_of_hang(state)
+            self._symptom = checks.sign_of_hang(state)
         step = self._cure.act(observation)
         if step:
             self.steps.append(step)
@@ -120,7 +117,7 @@ class HungMember:
         if self._last_kill is not None and self._last_kill[0] == invocation and elapsed - self._last_kill[1] < ENDING:
             return self.steps[-1]
         self._last_kill = (invocation, elapsed)
-        recent_cures = self._recent()
+        recent_cures = self._count_recent_cures()
         if recent_cures >= MOST:
             raise TransferRefused(
                 "HoraeMeta on %s hangs again, after it was cured %d times in the last %.0f minutes, so the cause isn't just a badly timed election. "
@@ -129,24 +126,19 @@ class HungMember:
             )
         self.service.kill()
         self.killed += 1
-        self.steps.append("HoraeMeta on %s was killed, because it %s" % (self.host, self._why))
+        self.steps.append("HoraeMeta on %s was killed, because it %s" % (self.host, self._symptom))
         return self.steps[-1]
 
-    def _recent(self) -> int:
+    def _count_recent_cures(self) -> int:
         try:
             keys = through_any(self.topology, self.timeout, lambda etcd: cures.list_keys(etcd, self.topology.cluster))
             return self.killed + cures.count_recent(keys, self._name)
         except CallFailed:
             return self.killed
 
-    @property
-    def _name(self) -> str:
-        member = self.topology.member(self.host)
-        return member.name if member else self.host
-
     def _record(self, seconds: float) -> None:
         """Record that the member was killed. A failure is only reported, because the record is just history."""
-        cure = Cured(self._name, journal.text_of(journal.now()), "it %s; ended by a playbook" % self._why, round(seconds, 1))
+        cure = Cured(self._name, journal.text_of(journal.now()), "it %s; ended by a playbook" % self._symptom, round(seconds, 1))
         # Use the same key for every member that is tried.
         key = cures.key(self.topology.cluster, now_ms(), self._name)
         try:

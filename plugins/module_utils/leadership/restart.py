@@ -64,7 +64,7 @@ class RestartProtection:
         self._silent_after = float(silent_after) if silent_after is not None and can_move else None
         self._in_step = in_step and can_move
         self._move = transfer.Move(topology, transfer.anybody_else)
-        self._taken = False
+        self._takeover_recorded = False
 
     def before_restart(self, clock: Clock) -> None:
         """Wait for the moment to stop the daemon. The restart continues even if the leadership can't be moved."""
@@ -106,9 +106,9 @@ class RestartProtection:
         shard_map = (observation.cluster.view if observation.cluster else None) or {}
         taken_over = any(self._node.name not in shard_map.get(shard, (self._node.name,)) for shard in expect)
         try:
-            if taken_over and not self._taken:
+            if taken_over and not self._takeover_recorded:
                 moved_shards.note_return(self._topology, [self._node.host], REQUEST_TIMEOUT)
-                self._taken = True
+                self._takeover_recorded = True
             if served and self._node.host in moved_shards.gave_back(self._topology, observation):
                 moved_shards.note_restart(self._topology, self._node.host, REQUEST_TIMEOUT)
         except CallFailed as error:
@@ -203,7 +203,6 @@ class StopProtection:
         """Raise ValueError if the host has no data node."""
         self._node = _node(topology, host)
         self._topology = topology
-        self._host = host
         self._move = transfer.Move(topology, transfer.anybody_else)
         self._stopped: Optional[float] = None
 
@@ -213,9 +212,9 @@ class StopProtection:
             return None
         self._stopped = elapsed if self._stopped is None else self._stopped
         if elapsed - self._stopped < SILENT and elapsed < SLOW_STOP:
-            return "%s has only just stopped" % self._host
+            return "%s has only just stopped" % self._node.host
         move_problem = self._move.poll(elapsed)
-        return "the shards of %s aren't protected yet: %s" % (self._host, move_problem) if move_problem else None
+        return "the shards of %s aren't protected yet: %s" % (self._node.host, move_problem) if move_problem else None
 
     def stopped(self) -> None:
         """End the data node's locks. Call this once its process is dead."""

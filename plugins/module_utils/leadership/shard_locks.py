@@ -16,10 +16,12 @@ rebooted 22 s after the data nodes' start, this happened to two of three nodes, 
 
 from __future__ import annotations
 
+import contextlib
 import time
 from dataclasses import dataclass
 from typing import Callable, Iterator, Optional, Sequence, Tuple
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, Patience, through_any
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
@@ -97,7 +99,7 @@ def _wait_while(is_late: Callable[[ShardLock], bool], topology: Topology, nodes:
     return wait(poll, max((node.lock_ttl for node in nodes), default=0) * LATEST, POLL_INTERVAL, clock=clock).elapsed >= POLL_INTERVAL
 
 
-def release(topology: Topology, node: Node, timeout: float = REQUEST_TIMEOUT) -> None:
+def release(topology: Topology, node: Node) -> None:
     """End the locks of a data node whose process is dead, so that its shards can be opened without waiting for the leases.
 
     In static topology the node itself opens them after its return; in dynamic topology other nodes do, after 14 s instead of
@@ -108,10 +110,8 @@ def release(topology: Topology, node: Node, timeout: float = REQUEST_TIMEOUT) ->
         for _key, lock in locks_of(etcd, topology, node):
             etcd.revoke(lock.lease)
 
-    try:
-        through_any(topology, timeout, revoke, Patience(PATIENCE))
-    except CallFailed:
-        return
+    with contextlib.suppress(CallFailed):
+        through_any(topology, REQUEST_TIMEOUT, revoke, Patience(PATIENCE))
 
 
 def lock_holder(value: bytes) -> str:
@@ -119,14 +119,12 @@ def lock_holder(value: bytes) -> str:
 
     The name is the only field of HoraeDB's protobuf message ShardLockValue.
     """
-    length = shift = 0
-    for offset, byte in enumerate(value[1:], start=2):
-        length |= (byte & 0x7F) << shift
-        shift += 7
-        if byte < 0x80:
-            name = value[offset : offset + length]
-            return name.decode(errors="replace") if value[:1] == b"\n" and len(name) == length else ""
-    return ""
+    try:
+        length, offset = metadata.varint(value, 1)
+    except IndexError:
+        return ""
+    name = value[offset : offset + length]
+    return name.decode(errors="replace") if value[:1] == b"\n" and len(name) == length else ""
 
 
 def _prefix(topology: Topology) -> str:

@@ -65,6 +65,14 @@ def observe_members(topology: Topology, timeout: float = REQUEST_TIMEOUT, suspec
     return observe(topology, timeout, nodes=(), cluster=False, suspects=suspects)
 
 
+def require_member(topology: Topology, host: str) -> Member:
+    """Return the member on `host`. Raises ValueError with a message for operators."""
+    member = topology.member(host)
+    if member is None:
+        raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (host, ", ".join(m.host for m in topology.members)))
+    return member
+
+
 def anybody_else(host: str, first_leader: str) -> bool:
     return host != first_leader
 
@@ -118,19 +126,20 @@ class Move:
         planned: wait for a gap between heartbeats, and record when the new leader began to lead.
         """
         self._topology = topology
-        self._wanted = may_lead
+        self._may_lead = may_lead
         self._timeout = timeout
         self._stopping = stopping
         self._planned = planned
         self._clock = clock
-        self._asked: Optional[float] = None
+        # When the new leader began to lead, by this process's clock; None if no move was requested.
+        self.began: Optional[float] = None
         self._cure = Cure(topology, timeout)
         self.before: Optional[str] = None
         self.leader: Optional[str] = None
-        self.met: List[str] = []
+        self.cure_steps: List[str] = []
         # When stopping the member became a risk for the quorum; None if it isn't.
-        self._unspared: Optional[float] = None
-        self._hung = False
+        self._unsafe_since: Optional[float] = None
+        self._saw_hang = False
         # Whether the leadership has left the first leader.
         self._left = False
         # Hosts of hung members, if no healthy member could take over at the last check.
@@ -149,13 +158,13 @@ class Move:
         self._left = self._left or (leader_state is not None and self.before is not None and leader_state.host != self.before)
         # A first leader that was elected again after another member hung has received no heartbeats either, so it may lead.
         # This doesn't apply if the move failed and it never stopped leading.
-        first_leader = "" if self._left and self._wanted is anybody_else else self.before or ""
-        cure_step = self._cure.act(observation, lambda host: self._wanted(host, self.before or ""))
+        first_leader = "" if self._left and self._may_lead is anybody_else else self.before or ""
+        cure_step = self._cure.act(observation, lambda host: self._may_lead(host, self.before or ""))
         if cure_step:
-            self.met.append(cure_step)
+            self.cure_steps.append(cure_step)
             # The next leader has been elected just now.
             self._left = self._left or self.before is None
-            self._unspared = None
+            self._unsafe_since = None
             return cure_step
         if leader_state is not None and leader_state.hung:
             self.blocked = observation.hung
@@ -164,9 +173,9 @@ class Move:
             can_stop = refusal is None and any(member.voting for member in observation.members)
             # Decide only after some time without a hang: a killed member is back some seconds later. Its successor may hang
             # too, and the quorum was then missing for 16 s.
-            self._hung = self._hung or bool(observation.hung)
-            self._unspared = None if can_stop or observation.hung else elapsed if self._unspared is None else self._unspared
-            settled = self._unspared is not None and elapsed - self._unspared >= (CURED if self._hung else SETTLED)
+            self._saw_hang = self._saw_hang or bool(observation.hung)
+            self._unsafe_since = None if can_stop or observation.hung else elapsed if self._unsafe_since is None else self._unsafe_since
+            settled = self._unsafe_since is not None and elapsed - self._unsafe_since >= (CURED if self._saw_hang else SETTLED)
             if refusal and settled:
                 raise TransferRefused(refusal)
             if refusal:
@@ -175,17 +184,12 @@ class Move:
                 return None
         if observation.leader is None:
             return no_leader_reason(self._topology, observation)
-        if self._wanted(observation.leader, first_leader):
+        if self._may_lead(observation.leader, first_leader):
             missing = checks.not_leading(observation) or self._still_followed(observation)
             if missing is None:
-                self._remember(observation.leader)
+                self._record_start(observation.leader)
             return missing
-        return self._ask(observation, first_leader)
-
-    @property
-    def began(self) -> Optional[float]:
-        """The time when the new leader began to lead, by this process's clock; None if no move was requested."""
-        return self._asked
+        return self._request_move(observation, first_leader)
 
     def _still_followed(self, observation: Observation) -> Optional[str]:
         """Followers forward requests to the leader that they name, and these requests would fail once that member stops."""
@@ -194,22 +198,22 @@ class Move:
         ]
         return "%s still forward requests to %s" % (" and ".join(followers), self._stopping) if self._stopping and followers else None
 
-    def _remember(self, host: str) -> None:
+    def _record_start(self, host: str) -> None:
         leader = self._topology.member(host)
         # If the leadership moved because of a hang, the time of the move isn't known.
-        if self._planned and leader is not None and self._asked is not None and not self.met:
-            heartbeats.remember(self._topology, leader, self._asked, self._timeout, self._clock)
+        if self._planned and leader is not None and self.began is not None and not self.cure_steps:
+            heartbeats.remember(self._topology, leader, self.began, self._timeout, self._clock)
 
-    def _ask(self, observation: Observation, first_leader: str) -> str:
+    def _request_move(self, observation: Observation, first_leader: str) -> str:
         leader = self._topology.member(observation.leader or "")
-        target = successor(self._topology, observation, self._wanted, first_leader)
+        target = successor(self._topology, observation, self._may_lead, first_leader)
         if leader is None or target is None:
             self.blocked = observation.hung
             return no_successor_reason(self._topology, observation)
         if self._planned:
             heartbeats.wait_for_gap(self._topology, leader, self._timeout, self._clock)
         try:
-            self._asked = self._clock.monotonic()
+            self.began = self._clock.monotonic()
             request_transfer(leader, target, self._timeout)
         except CallFailed as error:
             return "%s couldn't hand its leadership to %s: %s" % (leader.host, target.host, error)
@@ -221,32 +225,31 @@ class TransferRequest:
 
     def __init__(self, topology: Topology, state: str, host: Optional[str], timeout: float = REQUEST_TIMEOUT) -> None:
         """Raise ValueError if the host has no member."""
-        if host is not None and topology.member(host) is None:
-            members = ", ".join(member.host for member in topology.members)
-            raise ValueError("host %s has no HoraeMeta member; the members are on %s" % (host, members))
+        if host is not None:
+            require_member(topology, host)
         rules: Dict[str, LeaderCondition] = {
             "away": lambda name, _first_leader: name != host,
             "at": lambda name, _first_leader: name == host,
             "moved": anybody_else,
         }
         self._topology = topology
-        self._wanted = rules[state]
+        self._may_lead = rules[state]
         self._timeout = timeout
         self._stopping = host if state == "away" else None
 
     def predict(self) -> Moved:
         """Predict the result from one observation, without changes. Raises TransferRefused."""
         if self._has_one_member:
-            return self._alone_moved()
+            return self._single_member_result()
         observation = observe_members(self._topology, self._timeout)
         if observation.silent:
             return Moved(None, None, "no member answers, so nothing is predicted")
         refusal = stop_refusal(self._topology, observation, self._stopping) if self._stopping else None
         if refusal or observation.leader is None:
             raise TransferRefused(refusal or no_leader_reason(self._topology, observation))
-        if self._wanted(observation.leader, observation.leader):
+        if self._may_lead(observation.leader, observation.leader):
             return Moved(observation.leader, observation.leader, "%s leads already" % observation.leader)
-        target = successor(self._topology, observation, self._wanted, observation.leader)
+        target = successor(self._topology, observation, self._may_lead, observation.leader)
         if target is None:
             raise TransferRefused(no_successor_reason(self._topology, observation))
         return Moved(observation.leader, target.host, "%s would hand its leadership to %s" % (observation.leader, target.host))
@@ -256,7 +259,7 @@ class TransferRequest:
         if self._has_one_member:
             if self._stopping:
                 shard_locks.wait_for_late_renewals(self._topology, self._timeout, clock)
-            return self._alone_moved()
+            return self._single_member_result()
         first_move = self._move(timeout, clock)
         # An election in the meantime may have returned the leadership to the member that is about to be stopped. Without a quorum no lock is renewed.
         if self._stopping and first_move.after is not None and shard_locks.wait_for_late_renewals(self._topology, self._timeout, clock):
@@ -265,7 +268,7 @@ class TransferRequest:
         return first_move
 
     def _move(self, timeout: float, clock: Clock) -> Moved:
-        move = Move(self._topology, self._wanted, self._timeout, self._stopping, planned=True, clock=clock)
+        move = Move(self._topology, self._may_lead, self._timeout, self._stopping, planned=True, clock=clock)
         blocked_since: Optional[float] = None
 
         def poll(elapsed: float) -> Optional[str]:
@@ -285,15 +288,15 @@ class TransferRequest:
             reason = "%s leads already" % move.leader
         else:
             reason = "%s handed its leadership to %s" % (move.before, move.leader)
-        return Moved(move.before, move.leader, "; ".join([*move.met, reason]), waited.elapsed)
+        return Moved(move.before, move.leader, "; ".join([*move.cure_steps, reason]), waited.elapsed)
 
     @property
     def _has_one_member(self) -> bool:
         return len(self._topology.members) == 1
 
-    def _alone_moved(self) -> Moved:
+    def _single_member_result(self) -> Moved:
         host = self._topology.members[0].host
-        if self._wanted is anybody_else:
+        if self._may_lead is anybody_else:
             raise TransferRefused(
                 "%s is the only member, so its leadership can't be moved. Restart it instead, which has the same effect on absent data nodes" % host
             )

@@ -58,25 +58,21 @@ def write(etcd: Etcd, cure_key: str, cured: Cured, existing_keys: Iterable[str] 
     etcd.put_and_delete(cure_key, cured.to_json(), too_many([*(name for name in existing_keys if name != cure_key), cure_key]))
 
 
-def too_many(keys: Iterable[str], kept: int = KEPT) -> List[str]:
-    """Return the oldest keys beyond `kept`. `keys` are in the order of list_keys()."""
-    return list(keys)[:-kept]
-
-
-def in_a_row(keys: Iterable[str], member: str, since: int, period: float = PERIOD) -> int:
-    """Count the cures of `member` after `since` (Unix time in milliseconds), back to the last cure of another member.
-
-    A cure counts for `period` seconds, and the clock of its host may be as far ahead. A later time means that a clock was set back.
-    """
-    key_parts = (key.rsplit("/", 1)[-1].partition("-") for key in reversed(list(keys)))
-    member_cures = takewhile(lambda parts: parts[2] == member, key_parts)
-    return sum(moment.isdigit() and 0 < int(moment) - since < 2000 * period for moment, _dash, _member in member_cures)
+def too_many(keys: Iterable[str]) -> List[str]:
+    """Return the oldest keys beyond KEPT. `keys` are in the order of list_keys()."""
+    return list(keys)[:-KEPT]
 
 
 def count_recent(keys: Iterable[str], member: str, period: float = PERIOD) -> int:
-    """Count the consecutive cures of `member` in the last `period` seconds, at most PERIOD."""
+    """Count the cures of `member` in the last `period` seconds (at most PERIOD), back to the last cure of another member.
+
+    The clock of a cure's host may be up to `period` seconds ahead. A later time means that a clock was set back.
+    """
     period = min(period, PERIOD)
-    return in_a_row(keys, member, int((time.time() - period) * 1000), period)
+    since = int((time.time() - period) * 1000)
+    key_parts = (key.rsplit("/", 1)[-1].partition("-") for key in reversed(list(keys)))
+    member_cures = takewhile(lambda parts: parts[2] == member, key_parts)
+    return sum(moment.isdigit() and 0 < int(moment) - since < 2000 * period for moment, _dash, _member in member_cures)
 
 
 def read(records: Mapping[str, str]) -> Tuple[Cured, ...]:

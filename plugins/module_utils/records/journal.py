@@ -16,7 +16,7 @@ import re
 import time
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
-from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
+from typing import Any, Callable, Dict, List, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, Patience, through_any
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
@@ -82,10 +82,10 @@ class JournalEntry:
 
     def stepped(self, name: str, now: datetime) -> JournalEntry:
         """Return the entry with a new step. The previous step is complete."""
-        return replace(self, steps=(*self._closed(now), JournalStep(name, text_of(now))))
+        return replace(self, steps=(*self._finished_steps(now), JournalStep(name, text_of(now))))
 
     def closed(self, result: str, message: str, now: datetime, before: Daemons, after: Daemons) -> JournalEntry:
-        steps = self._closed(now) if result == OK else self.steps
+        steps = self._finished_steps(now) if result == OK else self.steps
         return replace(
             self, result=result, message=message[:LONGEST_MESSAGE], ended=text_of(now), steps=steps, before=dict(before), after=dict(after)
         )
@@ -94,7 +94,7 @@ class JournalEntry:
         """Return the entry of a run that ended without recording a result."""
         return replace(self, result=INTERRUPTED) if self.result == RUNNING else self
 
-    def _closed(self, now: datetime) -> Tuple[JournalStep, ...]:
+    def _finished_steps(self, now: datetime) -> Tuple[JournalStep, ...]:
         if not self.steps or self.steps[-1].seconds is not None:
             return self.steps
         last = self.steps[-1]
@@ -159,7 +159,7 @@ class Journal:
                     etcd.put(name, entry.interrupted().to_json())
             if self._key(operation) not in records:
                 etcd.put(self._key(operation), JournalEntry(operation).to_json())
-            for name in too_many([*records, self._key(operation)]):
+            for name in sorted([*records, self._key(operation)])[:-KEPT]:
                 etcd.delete(name)
 
         through_any(self._topology, self._timeout, create_entry, self._patience)
@@ -228,11 +228,6 @@ def key(cluster: str, operation: Operation) -> str:
 
 def prefix(cluster: str) -> str:
     return "/ansible/horaedb.cluster/%s/journal/" % cluster
-
-
-def too_many(keys: Sequence[str], kept: int = KEPT) -> List[str]:
-    """Return the oldest keys in excess of `kept`."""
-    return sorted(keys)[: max(0, len(keys) - kept)]
 
 
 def now() -> datetime:

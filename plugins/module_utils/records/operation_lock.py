@@ -170,7 +170,7 @@ class EtcdLock:
 
     def take(self, operation: Operation, ttl: int, take_over: Sequence[str] = ()) -> Operation:
         """Acquire or renew the lock. Return its holder with the original start time. Raises Held."""
-        return self._do(lambda etcd: self._take(etcd, operation, ttl, take_over))
+        return self._through_any(lambda etcd: self._take(etcd, operation, ttl, take_over))
 
     def keep(self, operation: Operation, ttl: int) -> None:
         """Renew the lock. Acquire it again if it has expired. Raises Lost if another operation has it."""
@@ -190,11 +190,8 @@ class EtcdLock:
             raise Held(holder, TTL)
 
     def holder(self) -> Optional[Operation]:
-        def read(etcd: Etcd) -> Optional[Operation]:
-            stored = etcd.get(self._key)
-            return _operation(stored.value) if stored else None
-
-        return self._do(read)
+        stored = self._through_any(lambda etcd: etcd.get(self._key))
+        return _operation(stored.value) if stored else None
 
     def release(self, operation: Operation) -> bool:
         """Release the lock if this operation holds it. Return True if the lock is free now."""
@@ -208,7 +205,7 @@ class EtcdLock:
             etcd.revoke(stored.lease)
             return True
 
-        return self._do(delete_lock)
+        return self._through_any(delete_lock)
 
     def _take(self, etcd: Etcd, operation: Operation, ttl: int, take_over: Sequence[str]) -> Operation:
         value = _value(operation, ttl)
@@ -228,7 +225,7 @@ class EtcdLock:
                 return operation
         raise Unreachable(self._key, "it changed %d times during the attempts to acquire it" % RACES)
 
-    def _do(self, action: Callable[[Etcd], Done]) -> Done:
+    def _through_any(self, action: Callable[[Etcd], Done]) -> Done:
         return through_any(self._topology, self._timeout, action, self._patience)
 
 

@@ -10,12 +10,11 @@ Only the current leader has these settings; they are lost with a change of leade
 from __future__ import annotations
 
 import contextlib
-import time
 from typing import Any, Dict, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import leader
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling.leader import SchedulingRefused
@@ -42,7 +41,7 @@ def at_work(topology: Topology, host: Optional[str], timeout: float) -> Dict[str
 class ShardSchedule:
     """Each method returns True if it changes anything. Raises SchedulingRefused or CallFailed."""
 
-    def __init__(self, topology: Topology, timeout: float, check_mode: bool = False, clock: Clock = time) -> None:
+    def __init__(self, topology: Topology, timeout: float, check_mode: bool = False) -> None:
         if topology.static:
             raise SchedulingRefused(
                 "the cluster %s has static topology: a shard's data is on its data node's disk and wouldn't move with the shard" % topology.cluster
@@ -50,7 +49,6 @@ class ShardSchedule:
         self._topology = topology
         self._timeout = timeout
         self._check_mode = check_mode
-        self._clock = clock
 
     def freeze(self, frozen: bool) -> bool:
         meta = self._leader()
@@ -94,5 +92,5 @@ class ShardSchedule:
                 raise SchedulingRefused("HoraeMeta's leader changed from %s to %s. Run the same command again" % (host, current_host))
             return None if elapsed >= SETTLED else "the leader may have been elected a moment ago"
 
-        wait(poll, SETTLED + self._timeout, POLL_INTERVAL, clock=self._clock)
+        wait(poll, SETTLED + self._timeout, POLL_INTERVAL)
         return leader.client_of(self._topology, host, self._timeout)

@@ -16,7 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import 
 
 
 def cluster_info(params: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return the state of the cluster. `params`: the options in options.LOOK. Raises ValueError for a wrong option, but never for a fault of the cluster."""
+    """Return the state of the cluster. `params`: options.READ_ARGUMENTS. Raises ValueError for a wrong option, but never for a fault of the cluster."""
     topology = options.topology_of(params)
     timeout = params["request_timeout"]
     observation = settled(topology, timeout, params["settle"])

@@ -89,7 +89,7 @@ class Gate:
         return observation, checks.problems(self.topology, observation, self.expect, self.without, self.away, lost(observation))
 
 
-class _Lost:
+class _LostShards:
     """Measure how long shards have been missing on the data nodes that are restarted later."""
 
     def __init__(self, gate: Gate) -> None:
@@ -120,7 +120,7 @@ def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
     hopeless_since: Optional[float] = None
     hung_since: Optional[float] = None
     cure = Cure(gate.topology, gate.request_timeout)
-    lost = _Lost(gate)
+    lost = _LostShards(gate)
 
     def is_hopeless() -> bool:
         return bool(problems) and all(problem.kind == checks.FORGOTTEN for problem in problems)
