@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import math
 from dataclasses import dataclass, field
-from typing import Dict, FrozenSet, List, Mapping, Optional, Tuple
+from typing import Dict, FrozenSet, List, Mapping, Optional, Set, Tuple
 from urllib.parse import urlsplit
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import PolledPlace
@@ -220,7 +220,7 @@ class Keeper:
         self._wait_until = now
         self._failures = 0
         self._targets_failed: Dict[str, int] = {}
-        self._once_mapped: Dict[int, None] = {}
+        self._once_mapped: Set[int] = set()
         self._unmapped: Dict[Tuple[str, int], float] = {}
         self.counts = {"move_done": 0, "move_failed": 0, "restart_done": 0, "restart_failed": 0}
         self.decision = Decision(IDLE, "no poll has finished yet")
@@ -260,7 +260,7 @@ class Keeper:
             if term is not None and not (self._remembers and self._settings.others):
                 self._since = self._polled_at
             self._term, self._took_over = term, None
-            self._targets_failed, self._once_mapped, self._unmapped = {}, {}, {}
+            self._targets_failed, self._once_mapped, self._unmapped = {}, set(), {}
             self._wait_until, self._failures = state.at, 0
         self._remembers = self._remembers or state.leads_etcd
         self._polled_at = state.at
@@ -387,7 +387,7 @@ class Keeper:
 
         A new leader adds the shards that the nodes report within 2 s. Shards that were never in the map don't need a move.
         """
-        self._once_mapped.update(dict.fromkeys(own.view))
+        self._once_mapped.update(own.view)
         missing = {
             (name, shard)
             for name, node in self.nodes.items()

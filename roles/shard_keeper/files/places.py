@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import json
 import os
-from typing import Dict, Mapping
+from typing import Mapping
 from urllib.parse import urlsplit
 
 from keeper_decisions import Settings
@@ -58,7 +58,6 @@ def _read(path: str) -> Mapping[str, str]:
     """Read the file. A missing or invalid file is treated as empty, so that only the configuration counts."""
     try:
         with open(path, encoding="utf-8") as stream:
-            urls: Dict[str, str] = {str(name): str(url) for name, url in json.load(stream).items()}
-            return urls
+            return {str(name): str(url) for name, url in json.load(stream).items()}
     except (AttributeError, OSError, ValueError):
         return {}

@@ -25,7 +25,7 @@ import sys
 import threading
 import time
 from functools import partial
-from typing import Any, Callable, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, Optional, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Unreachable
 from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, WATCH, Decision, Keeper, Member, OwnState, Settings
@@ -129,7 +129,7 @@ class Watch:
         self._keeper = Keeper(settings, time.monotonic(), 60.0 if dry else SETTLE)
         self._leadership = LeaderWatch(settings, time.monotonic())
         self._places = Places(settings)
-        self._polled: Dict[str, None] = {}
+        self._polled: Set[str] = set()
         self._written = time.monotonic() - METRICS_INTERVAL
 
     def start(self) -> None:
@@ -148,7 +148,7 @@ class Watch:
             except Exception as error:
                 # The next request may succeed, and without its thread the host would no longer be checked.
                 self.log.change("poll " + name, str(error), "%s can't be polled: %s: %s" % (name, type(error).__name__, error))
-            self._polled[name] = None
+            self._polled.add(name)
             interval = self._leadership.interval(began) if name == OWN else self.settings.interval
             self.stop.wait(max(0.0, interval - (time.monotonic() - began)))
 
@@ -235,7 +235,7 @@ class Watch:
         with self._lock:
             self._keeper.other(member.name, state)
 
-    def step(self) -> Decision:
+    def step(self) -> None:
         with self._lock:
             decision = self._keeper.step(time.monotonic())
         acts = decision.action in (MOVE, RESTART)
@@ -246,7 +246,6 @@ class Watch:
             self.log.write("%s: %s" % (decision.action, "failed: " + failure if failure else "dry run, nothing done" if self._dry else "done"))
             with self._lock:
                 self._keeper.done(time.monotonic(), failure)
-        return decision
 
     def metrics(self) -> str:
         with self._lock:
@@ -299,7 +298,7 @@ class Watch:
         if not self._dry:
             self.write_places()
 
-    def once(self) -> Decision:
+    def once(self) -> None:
         """Check everything once and print the state. This never acts, because a single check doesn't prove a silence or a hang."""
         self._once = True
         self.start()
@@ -308,10 +307,9 @@ class Watch:
         while len(self._polled) < poller_count and time.monotonic() < deadline:
             self.stop.wait(0.05)
         with self._lock:
-            decision = self._keeper.step(time.monotonic())
+            self._keeper.step(time.monotonic())
         self.stop.set()
         sys.stdout.write(self.status())
-        return decision
 
 
 def serve(watch: Watch) -> None:
@@ -333,14 +331,14 @@ def serve(watch: Watch) -> None:
             """Don't log requests."""
 
     # http.server.HTTPServer resolves the host's name first, so a resolver that doesn't answer would block the keeper.
-    class Quiet(socketserver.TCPServer):
+    class StatusServer(socketserver.TCPServer):
         allow_reuse_address = True
 
         def handle_error(self, *_args: Any) -> None:
             """Ignore clients that close the connection."""
 
     try:
-        server = Quiet(("127.0.0.1", watch.settings.port), Page)
+        server = StatusServer(("127.0.0.1", watch.settings.port), Page)
     except OSError as error:
         watch.log.write("port 127.0.0.1:%d can't be opened: %s. The keeper continues without it." % (watch.settings.port, error))
         return
