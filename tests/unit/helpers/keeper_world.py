@@ -113,27 +113,30 @@ class Timeline:
         self.names = NAMES[: self.members]
         self.alive = set(self.names)
         self.begin = self.now
-        self._heard: dict[str, float] = {}
+        self._last_heartbeats: dict[str, float] = {}
         self._revisions = dict.fromkeys(NODES, 1)
         self._beat = {node: self.now + 0.3 * index for index, node in enumerate(NODES)}
         self._tick = self.now + TICK
         self._elected: Optional[tuple[float, str]] = None
-        self._later: list[tuple[float, Callable[[], None]]] = []
-        self._hosts = [self._new(name, 0.17 * index) for index, name in enumerate(self.names)] if self.keepers else []
+        self._events: list[tuple[float, Callable[[], None]]] = []
+        self._hosts = [self._new_keeper(name, 0.17 * index) for index, name in enumerate(self.names)] if self.keepers else []
 
-    def _new(self, name: str, phase: float = 0.0) -> KeeperHost:
+    def _new_keeper(self, name: str, phase: float = 0.0) -> KeeperHost:
         host = KeeperHost(service.Keeper(settings(name, self.members), self.now), name, next_step=self.now + phase + self.lag)
         host.next_poll = dict.fromkeys(NODES, self.now + phase)
         return host
 
     def restart_keepers(self, *names: str) -> None:
-        self._hosts = [self._new(host.member) if host.member in names else host for host in self._hosts]
+        self._hosts = [self._new_keeper(host.member) if host.member in names else host for host in self._hosts]
 
     def at(self, seconds: float, do: Callable[[], None]) -> None:
-        self._later.append((self.begin + seconds, do))
+        self._events.append((self.begin + seconds, do))
 
-    def set(self, node: str, state: str) -> None:
-        self.nodes[node] = state
+    def outage(self, node: str, state: str, start: float, end: Optional[float] = None) -> None:
+        """Put a data node into `state` at `start`. It is up again at `end`, or never."""
+        self.at(start, lambda: self.nodes.update({node: state}))
+        if end is not None:
+            self.at(end, lambda: self.nodes.update({node: "up"}))
 
     def lose_member(self, name: str) -> None:
         self.alive.discard(name)
@@ -158,32 +161,32 @@ class Timeline:
         """Advance the simulation to `until` seconds after its start."""
         while self.now < self.begin + until - DT / 2:
             self.now += DT
-            for item in [item for item in self._later if item[0] <= self.now]:
-                self._later.remove(item)
+            for item in [item for item in self._events if item[0] <= self.now]:
+                self._events.remove(item)
                 item[1]()
             self._horaemeta()
             for host in self._hosts:
                 if host.member in self.alive:
-                    self._keep(host)
+                    self._run_keeper(host)
         return self
 
     def _horaemeta(self) -> None:
         if self._elected and self._elected[0] <= self.now:
             self.leader, self._elected = self._elected[1], None
             self.term += 1
-            self._heard, self._tick = {}, self.now + TICK
+            self._last_heartbeats, self._tick = {}, self.now + TICK
         for node, state in self.nodes.items():
             if self._beat[node] <= self.now:
                 self._beat[node] += HEARTBEAT
                 if state in ("up", "mute") and self.leader:
-                    self._heard[node] = self.now
+                    self._last_heartbeats[node] = self.now
                     self._revisions[node] += 1
         if self.leader and self._tick <= self.now:
             self._tick += TICK
-            expired = {node for node, last_heartbeat in self._heard.items() if self.now - last_heartbeat >= EXPIRY}
+            expired = {node for node, last_heartbeat in self._last_heartbeats.items() if self.now - last_heartbeat >= EXPIRY}
             self.view = {shard: names for shard, names in self.view.items() if names[0] not in expired}
 
-    def _keep(self, host: KeeperHost) -> None:
+    def _run_keeper(self, host: KeeperHost) -> None:
         keeper = host.keeper
         for node, state in self.nodes.items():
             if node in host.open:
@@ -200,7 +203,7 @@ class Timeline:
                     host.open[node] = self.now + 1.0
         if host.next_step <= self.now:
             host.next_step = self.now + 0.5
-            self._look(host)
+            self._poll_members(host)
             decision = keeper.step(self.now)
             if decision.action in (service.MOVE, service.RESTART):
                 self.moves.append((self.now, host.member, decision.target))
@@ -210,7 +213,7 @@ class Timeline:
                     self.hand_over(decision.target)
                 keeper.done(self.now, "")
 
-    def _look(self, host: KeeperHost) -> None:
+    def _poll_members(self, host: KeeperHost) -> None:
         leads = self.leader == host.member
         number = int(host.member[1:])
         leader = int(self.leader[1:]) if self.leader else 0

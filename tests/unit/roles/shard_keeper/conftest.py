@@ -1,4 +1,4 @@
-"""A fake cluster and the keeper of its first member."""
+"""A fake cluster, the keeper of its first member, and a LeaderWatch."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from tests.unit.roles.shard_keeper.keeper_process import (
     LEASE,
     Keeper,
 )
+from tests.unit.roles.shard_keeper.leader_polls import new_watch
 
 
 @pytest.fixture
@@ -31,3 +32,8 @@ def keeper(world, tmp_path):
 @pytest.fixture
 def node(world):
     return world.nodes["db1"]
+
+
+@pytest.fixture
+def watch():
+    return new_watch()

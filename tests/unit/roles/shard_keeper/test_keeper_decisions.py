@@ -11,14 +11,19 @@ from tests.unit.helpers.keeper_world import NODES, other, own, service, settings
 START = 1000.0
 
 
-def new_keeper(now: float = START, others: tuple[str, ...] = ("m2", "m3"), settle: float = 2.0, **changes: Any) -> Any:
+def new_keeper(others: tuple[str, ...] = ("m2", "m3"), **changes: Any) -> Any:
     """Return a keeper that has seen all nodes alive, and whose member has been the leader for a while."""
-    keeper = service.Keeper(settings(members=len(others) + 1, **changes), now - 60, settle)
-    keeper.own(own(now - 60, etcd_leader=2, term=1))
-    keeper.own(own(now - 30))
-    keeper.step(now - 30)
-    poll(keeper, now, others)
+    keeper = service.Keeper(settings(members=len(others) + 1, **changes), START - 60)
+    keeper.own(own(START - 60, etcd_leader=2, term=1))
+    keeper.own(own(START - 30))
+    keeper.step(START - 30)
+    poll(keeper, START, others)
     return keeper
+
+
+@pytest.fixture
+def keeper() -> Any:
+    return new_keeper()
 
 
 def poll(keeper: Any, now: float, others: tuple[str, ...] = ("m2", "m3"), silent: tuple[str, ...] = (), **changes: Any) -> Any:
@@ -34,32 +39,31 @@ def poll(keeper: Any, now: float, others: tuple[str, ...] = ("m2", "m3"), silent
     return keeper.step(now)
 
 
+def poll_actions(keeper: Any, seconds: float, start: float, **changes: Any) -> list[str]:
+    """Poll twice a second for `seconds`, and return the actions."""
+    return [poll(keeper, start + number * 0.5, **changes).action for number in range(1, round(seconds / 0.5) + 1)]
+
+
 def poll_with_db1_silent(keeper: Any, seconds: float, start: float = START, **changes: Any) -> Any:
     """Poll for `seconds` while db1 is silent, and return the last decision."""
-    decision = None
-    steps = round(seconds / 0.5)
-    for number in range(1, steps + 1):
-        decision = poll(keeper, start + number * 0.5, silent=("db1",), **changes)
-    return decision
+    poll_actions(keeper, seconds, start, silent=("db1",), **changes)
+    return keeper.decision
 
 
-def test_a_node_silent_beyond_the_threshold_causes_a_move() -> None:
-    keeper = new_keeper()
+def test_a_node_silent_beyond_the_threshold_causes_a_move(keeper: Any) -> None:
     assert poll_with_db1_silent(keeper, 2.0).action == service.WATCH
     decision = poll(keeper, START + 2.5, silent=("db1",))
     assert (decision.action, decision.target) == (service.MOVE, "m2")
     assert decision.identity == "silent db1" and "connection refused" in decision.reason
 
 
-def test_an_answer_resets_the_silence() -> None:
-    keeper = new_keeper()
+def test_an_answer_resets_the_silence(keeper: Any) -> None:
     poll_with_db1_silent(keeper, 2.0)
     poll(keeper, START + 2.5)
     assert poll_with_db1_silent(keeper, 2.0, START + 2.5).action == service.WATCH
 
 
-def test_a_silent_node_without_shards_causes_no_move() -> None:
-    keeper = new_keeper()
+def test_a_silent_node_without_shards_causes_no_move(keeper: Any) -> None:
     view = {shard: names for shard, names in spread().items() if "db1" not in names}
     assert poll_with_db1_silent(keeper, 10, view=view).action == service.WATCH
 
@@ -69,9 +73,8 @@ def test_an_unknown_node_in_the_shard_map_is_reported() -> None:
     assert decision.action == service.WATCH and "192.0.2.99:8831" in decision.reason
 
 
-def test_a_poll_without_a_result_does_not_count_as_silence() -> None:
+def test_a_poll_without_a_result_does_not_count_as_silence(keeper: Any) -> None:
     """Otherwise a hanging resolver on the keeper's host makes all nodes look silent."""
-    keeper = new_keeper()
     keeper.own(own(START + 60))
     assert keeper.step(START + 60).action == service.WATCH and keeper.silence("db1", START + 60) == 0
 
@@ -79,24 +82,21 @@ def test_a_poll_without_a_result_does_not_count_as_silence() -> None:
 def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
     """Otherwise each new leader's keeper would pass the leadership on again."""
     keeper = service.Keeper(settings(), START - 60)
-    for number in range(10):
-        poll(keeper, START + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
+    poll_with_db1_silent(keeper, 5, START - 0.5, etcd_leader=2, term=1)
     decision = poll_with_db1_silent(keeper, 60, START + 5, term=2)
     assert decision.action == service.WATCH and decision.identity == "safe db1"
 
 
 def test_a_safe_node_is_protected_again_after_it_answers() -> None:
     keeper = service.Keeper(settings(), START - 60)
-    for number in range(10):
-        poll(keeper, START + number * 0.5, silent=("db1",), etcd_leader=2, term=1)
+    poll_with_db1_silent(keeper, 5, START - 0.5, etcd_leader=2, term=1)
     poll_with_db1_silent(keeper, 20, START + 5, term=2)
     poll(keeper, START + 26, term=2)
     assert poll_with_db1_silent(keeper, 2.5, START + 26, term=2).action == service.MOVE
 
 
-def test_a_leader_that_was_unreachable_can_still_expire_nodes() -> None:
+def test_a_leader_that_was_unreachable_can_still_expire_nodes(keeper: Any) -> None:
     """A member that doesn't answer its keeper may still be the leader."""
-    keeper = new_keeper()
     for number in range(1, 8):
         keeper.own(None, "nothing within 2 s")
         keeper.failed("db1", START + number * 0.5, "connection refused")
@@ -111,17 +111,15 @@ def test_a_new_term_of_a_single_member_is_a_new_leadership() -> None:
     assert poll_with_db1_silent(keeper, 10, START + 1, others=(), term=3).action == service.WATCH
 
 
-def test_an_immediately_reelected_leader_can_still_expire_nodes() -> None:
+def test_an_immediately_reelected_leader_can_still_expire_nodes(keeper: Any) -> None:
     """HoraeMeta may have stayed leader during etcd's election, and would then drop the node."""
-    keeper = new_keeper()
     poll_with_db1_silent(keeper, 1.0)
     poll(keeper, START + 1.5, silent=("db1",), etcd_leader=0)
     assert poll_with_db1_silent(keeper, 5.5, START + 1.5, term=3).action == service.MOVE
 
 
-def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes() -> None:
+def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes(keeper: Any) -> None:
     """Otherwise two members would pass the leadership back and forth."""
-    keeper = new_keeper()
     poll_with_db1_silent(keeper, 1.0)
     poll(keeper, START + 1.5, silent=("db1",), etcd_leader=2, term=3)
     assert poll_with_db1_silent(keeper, 30, START + 1.5, term=4).action == service.WATCH
@@ -138,9 +136,8 @@ IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "topic"), [case[1:] for case in IDLE_CASES], ids=[case[0] for case in IDLE_CASES])
-def test_the_keeper_is_idle_and_reports_the_reason(changes: dict[str, Any], topic: str) -> None:
+def test_the_keeper_is_idle_and_reports_the_reason(keeper: Any, changes: dict[str, Any], topic: str) -> None:
     """A move during a repair could start the dynamic scheduler, and a move must not be requested from a follower."""
-    keeper = new_keeper()
     decision = poll_with_db1_silent(keeper, 5, **changes)
     assert decision.action == service.IDLE and decision.identity == topic
 
@@ -151,9 +148,8 @@ def test_the_keeper_of_a_follower_stands_by() -> None:
     assert decision.action == service.STANDBY
 
 
-def test_the_keeper_is_idle_if_its_members_state_is_stale() -> None:
+def test_the_keeper_is_idle_if_its_members_state_is_stale(keeper: Any) -> None:
     """Otherwise a hanging member would be taken for a working leader."""
-    keeper = new_keeper()
     for number in range(1, 10):
         keeper.failed("db1", START + number, "connection refused")
         decision = keeper.step(START + number)
@@ -171,8 +167,7 @@ UNSUITABLE_MEMBERS: list[tuple[str, Callable[[str, float], Any]]] = [
 
 
 @pytest.mark.parametrize("member_state", [case[1] for case in UNSUITABLE_MEMBERS], ids=[case[0] for case in UNSUITABLE_MEMBERS])
-def test_an_unsuitable_member_is_not_chosen_as_successor(member_state: Callable[[str, float], Any]) -> None:
-    keeper = new_keeper()
+def test_an_unsuitable_member_is_not_chosen_as_successor(keeper: Any, member_state: Callable[[str, float], Any]) -> None:
     poll_with_db1_silent(keeper, 2.0)
     at = START + 2.5
     keeper.failed("db1", at, "connection refused")
@@ -199,9 +194,8 @@ def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
     assert keeper.step(at + 0.1).target == "m2"
 
 
-def test_a_failed_move_is_retried_with_another_member_and_backoff() -> None:
+def test_a_failed_move_is_retried_with_another_member_and_backoff(keeper: Any) -> None:
     """A dead candidate must not be chosen every time, and the retries must not fill the disk with log lines."""
-    keeper = new_keeper()
     poll_with_db1_silent(keeper, 2.0)
     attempts = []
     for number in range(60):
@@ -216,9 +210,8 @@ def test_a_failed_move_is_retried_with_another_member_and_backoff() -> None:
     assert keeper.counts["move_failed"] == len(attempts)
 
 
-def test_a_move_without_effect_is_repeated() -> None:
+def test_a_move_without_effect_is_repeated(keeper: Any) -> None:
     """A successful response doesn't prove that the leadership moved."""
-    keeper = new_keeper()
     poll_with_db1_silent(keeper, 2.5)
     keeper.done(START + 2.5, "")
     assert poll(keeper, START + 3, silent=("db1",)).action == service.WATCH
@@ -244,9 +237,8 @@ def test_the_silence_threshold_is_higher_only_while_the_lock_is_held() -> None:
     assert poll(keeper, START + 4.5, silent=("db1",), locked=False).action == service.MOVE
 
 
-def test_time_in_suspension_does_not_count_as_silence() -> None:
+def test_time_in_suspension_does_not_count_as_silence(keeper: Any) -> None:
     """Otherwise a suspended host would move the leadership as soon as it resumes."""
-    keeper = new_keeper()
     later = START + 3600
     keeper.failed("db1", later, "nothing within 1 s")
     keeper.own(own(later))
@@ -256,9 +248,8 @@ def test_time_in_suspension_does_not_count_as_silence() -> None:
     assert poll_with_db1_silent(keeper, 2.5, later + 0.5).action == service.MOVE
 
 
-def test_a_slow_action_is_not_mistaken_for_suspension() -> None:
+def test_a_slow_action_is_not_mistaken_for_suspension(keeper: Any) -> None:
     """Otherwise each attempt that times out would reset the silence of the nodes."""
-    keeper = new_keeper()
     poll_with_db1_silent(keeper, 2.5)
     keeper.done(START + 5.5, "timed out")
     assert poll(keeper, START + 6, silent=("db1",)).action == service.MOVE
@@ -274,9 +265,8 @@ def test_a_single_member_is_restarted_but_not_again_during_the_restart() -> None
     assert keeper.counts["restart_done"] == 1
 
 
-def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes() -> None:
+def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes(keeper: Any) -> None:
     """A flapping node must not cause an election each time. A node that was back only briefly gets no extra time."""
-    keeper = new_keeper()
     assert poll_with_db1_silent(keeper, 2.5).action == service.MOVE
     for start, gets_more_time in ((START + 10, True), (START + 30, True), (START + 700, False)):
         for number in range(15):
@@ -286,40 +276,34 @@ def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes() -> None:
     assert poll_with_db1_silent(keeper, 2.5, START + 710).action == service.MOVE
 
 
-def new_dynamic_keeper(now: float = START) -> Any:
-    return new_keeper(now, topology_type="dynamic")
+@pytest.fixture
+def dynamic_keeper() -> Any:
+    """The keeper of a dynamic cluster whose leader has had a complete shard map."""
+    keeper = new_keeper(topology_type="dynamic")
+    poll(keeper, START + 0.5, **map_without())
+    return keeper
 
 
 def map_without(*shards: int) -> dict[str, Any]:
     return {"topology_type": "dynamic", "view": {s: names for s, names in spread().items() if s not in shards}}
 
 
-def poll_actions(keeper: Any, seconds: float, start: float, **changes: Any) -> list[str]:
-    return [poll(keeper, start + number * 0.5, **changes).action for number in range(1, round(seconds / 0.5) + 1)]
-
-
-def test_a_silent_node_causes_no_move_in_a_dynamic_cluster() -> None:
+def test_a_silent_node_causes_no_move_in_a_dynamic_cluster(dynamic_keeper: Any) -> None:
     """The scheduler handles the failover."""
-    keeper = new_dynamic_keeper()
-    poll(keeper, START + 0.5, **map_without())
-    assert poll_with_db1_silent(keeper, 30, START + 1, **map_without()).action == service.WATCH
+    assert poll_with_db1_silent(dynamic_keeper, 30, START + 1, **map_without()).action == service.WATCH
 
 
-def test_served_shards_missing_from_the_map_cause_a_delayed_move() -> None:
+def test_served_shards_missing_from_the_map_cause_a_delayed_move(dynamic_keeper: Any) -> None:
     """The delay keeps a failover in progress from being mistaken for a lost shard map."""
-    keeper = new_dynamic_keeper()
-    poll(keeper, START + 0.5, **map_without())
-    actions = poll_actions(keeper, 12, START + 0.5, **map_without(0, 3))
+    actions = poll_actions(dynamic_keeper, 12, START + 0.5, **map_without(0, 3))
     assert actions.index(service.MOVE) == 20 and set(actions[:20]) == {service.WATCH}
-    assert keeper.decision.identity == "missing %s" % [("db1", 0), ("db1", 3)]
+    assert dynamic_keeper.decision.identity == "missing %s" % [("db1", 0), ("db1", 3)]
 
 
-def test_short_gaps_in_the_shard_map_do_not_add_up() -> None:
-    keeper = new_dynamic_keeper()
-    poll(keeper, START + 0.5, **map_without())
-    assert service.MOVE not in poll_actions(keeper, 9, START + 0.5, **map_without(0))
-    poll(keeper, START + 10, **map_without())
-    assert service.MOVE not in poll_actions(keeper, 9, START + 10, **map_without(0))
+def test_short_gaps_in_the_shard_map_do_not_add_up(dynamic_keeper: Any) -> None:
+    assert service.MOVE not in poll_actions(dynamic_keeper, 9, START + 0.5, **map_without(0))
+    poll(dynamic_keeper, START + 10, **map_without())
+    assert service.MOVE not in poll_actions(dynamic_keeper, 9, START + 10, **map_without(0))
 
 
 def test_a_shard_that_this_leader_never_mapped_causes_no_move() -> None:
@@ -329,11 +313,9 @@ def test_a_shard_that_this_leader_never_mapped_causes_no_move() -> None:
     assert service.MOVE not in poll_actions(keeper, 120, START, **map_without(0, 3))
 
 
-def test_missing_shards_cause_no_move_while_the_lock_is_held() -> None:
+def test_missing_shards_cause_no_move_while_the_lock_is_held(dynamic_keeper: Any) -> None:
     """A move must not interfere with a playbook's restart in a dynamic cluster."""
-    keeper = new_dynamic_keeper()
-    poll(keeper, START + 0.5, **map_without())
-    assert service.MOVE not in poll_actions(keeper, 60, START + 0.5, locked=True, **map_without(0))
+    assert service.MOVE not in poll_actions(dynamic_keeper, 60, START + 0.5, locked=True, **map_without(0))
 
 
 def test_a_single_member_of_a_dynamic_cluster_is_never_restarted() -> None:

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from tests.unit.helpers.keeper_world import leader_watch
 from tests.unit.roles.shard_keeper.leader_polls import CURE_RECORD, KEY2, M2_URL, START, new_watch, poll, poll_hung
 
 
-def test_a_leader_that_misses_two_polls_is_cured() -> None:
-    watch = new_watch()
+def test_a_leader_that_misses_two_polls_is_cured(watch: Any) -> None:
     assert poll(watch, 8.5, hangs=True).action == leader_watch.NOTHING
     order = poll(watch, 10, hangs=True)
     assert (order.action, order.target) == (leader_watch.CURE, "m2") and "1.5 s" in order.reason
 
 
-def test_an_answer_resets_the_count_of_missed_polls() -> None:
+def test_an_answer_resets_the_count_of_missed_polls(watch: Any) -> None:
     """A slow leader must not be killed, so only two consecutive missed polls count as a hang."""
-    watch = new_watch()
     for at in range(10, 60, 3):
         assert poll(watch, at, hangs=True).action == leader_watch.NOTHING
         assert poll(watch, at + 1.5).action == leader_watch.NOTHING
@@ -52,26 +52,23 @@ def test_a_leader_whose_shard_map_stays_behind_etcd_is_cured() -> None:
         assert poll(watch, 10 + number, behind=number % 4).action == leader_watch.NOTHING
 
 
-def test_an_unreachable_member_is_not_hung() -> None:
+def test_an_unreachable_member_is_not_hung(watch: Any) -> None:
     """A member that is down, or whose etcd doesn't answer, must not be killed."""
-    watch = new_watch()
     for at in range(10, 60):
         watch.observe(None, gone=at % 2 == 0)
         assert watch.step(START + at, ("m2",)).action == leader_watch.NOTHING
 
 
-def test_a_failed_poll_neither_confirms_nor_ends_a_hang() -> None:
+def test_a_failed_poll_neither_confirms_nor_ends_a_hang(watch: Any) -> None:
     """A hung member on an overloaded machine must be cured even if some polls fail. Such a hang lasted 4 minutes in a test."""
-    watch = new_watch()
     poll(watch, 10, hangs=True)
     watch.observe(None)
     assert watch.step(START + 12, ("m2",)).action == leader_watch.NOTHING
     assert poll(watch, 13, hangs=True).action == leader_watch.CURE
 
 
-def test_distant_observations_are_not_combined() -> None:
+def test_distant_observations_are_not_combined(watch: Any) -> None:
     """An observation from before the host was suspended must not count."""
-    watch = new_watch()
     poll(watch, 10, hangs=True)
     assert poll(watch, 31, hangs=True).action == leader_watch.NOTHING
     watch.observe(None, gone=True)
@@ -84,15 +81,21 @@ def test_a_hung_former_leader_is_killed_without_a_move() -> None:
     assert (order.action, order.target) == (leader_watch.CURE, "")
 
 
-def test_a_follower_is_never_cured() -> None:
-    """A member that forwards to a hung leader looks just as dead, but must not be killed."""
-    watch = new_watch()
+@pytest.mark.parametrize(
+    "changes",
+    [
+        # It forwards to a hung leader and looks just as dead.
+        pytest.param({"etcd_leader": 2, "leader_url": M2_URL, "hangs": True}, id="a follower"),
+        # It waits for the others to return, and couldn't come back after a kill.
+        pytest.param({"leader_url": "", "healthy": False}, id="no quorum"),
+    ],
+)
+def test_a_member_that_only_looks_hung_is_never_cured(watch: Any, changes: dict[str, Any]) -> None:
     for at in range(10, 60):
-        assert poll(watch, at, etcd_leader=2, leader_url=M2_URL, hangs=True, key=None).action == leader_watch.NOTHING
+        assert poll(watch, at, key=None, **changes).action == leader_watch.NOTHING
 
 
-def test_a_member_is_not_killed_right_after_its_start() -> None:
-    watch = new_watch()
+def test_a_member_is_not_killed_right_after_its_start(watch: Any) -> None:
     poll(watch, 8, hangs=True, key=None)
     watch.observe(None, gone=True)
     assert poll(watch, 9.5, hangs=True).action == poll(watch, 11, hangs=True).action == poll(watch, 12.4, hangs=True).action == leader_watch.NOTHING
@@ -108,9 +111,8 @@ def test_a_hung_member_is_killed_even_without_a_successor() -> None:
     assert (order.action, order.target) == (leader_watch.CURE, "")
 
 
-def test_the_watch_pauses_after_a_cure() -> None:
+def test_the_watch_pauses_after_a_cure(watch: Any) -> None:
     """The kill takes a moment to become visible, and one hang must not be cured twice."""
-    watch = new_watch()
     order = poll_hung(watch)
     watch.done(order, START + 10, "", record=CURE_RECORD)
     assert [poll(watch, at, hangs=True).action for at in (10.5, 12, 14.9)] == [leader_watch.NOTHING] * 3
@@ -118,17 +120,15 @@ def test_the_watch_pauses_after_a_cure() -> None:
     assert watch.counts["cure_done"] == 1
 
 
-def test_a_failed_cure_is_retried_at_once() -> None:
+def test_a_failed_cure_is_retried_at_once(watch: Any) -> None:
     """Otherwise a slow disk, on which the cure can't be recorded, costs the cluster ten seconds."""
-    watch = new_watch()
     watch.done(poll_hung(watch), START + 10, "nothing within 1 s")
     assert poll(watch, 10.6, hangs=True).action == leader_watch.CURE
     assert watch.counts["cure_failed"] == 1
 
 
-def test_a_member_that_needs_an_operator_is_polled_less_often() -> None:
+def test_a_member_that_needs_an_operator_is_polled_less_often(watch: Any) -> None:
     """Connections must not accumulate in a hung member, and its state must be reported."""
-    watch = new_watch()
     watch.done(poll_hung(watch), START + 10, "", left="cured too often")
     assert (watch.state(START + 10), watch.interval(START + 10)) == (leader_watch.LEFT, leader_watch.PATIENCE)
     assert "cured too often" in watch.describe(START + 10) and watch.counts["cure_done"] == watch.counts["cure_failed"] == 0
@@ -146,37 +146,27 @@ def test_an_etcd_leader_that_horaemeta_does_not_report_is_cured() -> None:
         assert order.action == leader_watch.CURE and "10.5 s" in order.reason
 
 
-def test_no_quorum_is_not_a_hang() -> None:
-    """A member that waits for the others to return must not be killed, because it couldn't come back."""
-    watch = new_watch()
-    for at in range(10, 60):
-        assert poll(watch, at, leader_url="", healthy=False, key=None).action == leader_watch.NOTHING
-
-
 def poll_cut_off(watch: Any, at: float, **changes: Any) -> Any:
     """Poll m1 while it reports itself as leader and its etcd has lost the other members."""
     return poll(watch, at, **{"etcd_leader": 0, "healthy": False, "key": None, **changes})
 
 
-def test_a_leader_that_is_cut_off_is_killed() -> None:
+def test_a_leader_that_is_cut_off_is_killed(watch: Any) -> None:
     """Otherwise its inspector forgets the nodes that only reach the other members, and stores that when its etcd is back."""
-    watch = new_watch()
     poll(watch, 9)
     assert [poll_cut_off(watch, at).action for at in (10, 11, 12.9)] == [leader_watch.NOTHING] * 3
     order = poll_cut_off(watch, 13)
     assert (order.action, order.target) == (leader_watch.FENCE, "") and "3.0 s" in order.reason
 
 
-def test_a_cut_off_leader_is_killed_even_if_etcd_recovers_first() -> None:
+def test_a_cut_off_leader_is_killed_even_if_etcd_recovers_first(watch: Any) -> None:
     """Such a member was observed to continue as leader for 2 s after etcd had a leader again."""
-    watch = new_watch()
     poll_cut_off(watch, 10)
     assert poll_cut_off(watch, 12, etcd_leader=2).action == leader_watch.NOTHING
     assert poll_cut_off(watch, 13, etcd_leader=2).action == leader_watch.FENCE
 
 
-def test_a_move_or_short_quorum_loss_causes_no_kill() -> None:
-    watch = new_watch()
+def test_a_move_or_short_quorum_loss_causes_no_kill(watch: Any) -> None:
     # A planned move: the member reports itself as leader for a moment after it has handed over.
     for at in range(10, 20):
         assert poll(watch, at, etcd_leader=2, key=KEY2).action == leader_watch.NOTHING
@@ -191,9 +181,8 @@ def test_a_move_or_short_quorum_loss_causes_no_kill() -> None:
     assert poll_cut_off(watch, 40, leader_url="").action == leader_watch.NOTHING
 
 
-def test_a_cut_off_leader_is_killed_only_once() -> None:
+def test_a_cut_off_leader_is_killed_only_once(watch: Any) -> None:
     """A failed kill request is repeated, but not at every poll."""
-    watch = new_watch()
     poll_cut_off(watch, 10)
     order = poll_cut_off(watch, 13)
     watch.done(order, START + 13, "no right to write")

@@ -7,11 +7,10 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import 
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures
 
 from tests.unit.helpers.keeper_world import leader_watch
-from tests.unit.roles.shard_keeper.leader_polls import CURE_RECORD, M2_URL, START, new_watch, poll, poll_hung
+from tests.unit.roles.shard_keeper.leader_polls import CURE_RECORD, M2_URL, START, poll, poll_hung
 
 
-def test_the_duration_of_a_cure_is_recorded() -> None:
-    watch = new_watch()
+def test_the_duration_of_a_cure_is_recorded(watch) -> None:
     watch.done(poll_hung(watch), START + 10.2, "", record=CURE_RECORD)
     watch.observe(None, gone=True)
     assert watch.step(START + 11, ()).action == leader_watch.NOTHING
@@ -48,9 +47,8 @@ def test_only_cures_since_the_last_healthy_leadership_count() -> None:
     assert [cures.count_recent(keys, "m1", seconds_since_healthy) for seconds_since_healthy in (900, 110, 80, 10)] == [3, 3, 2, 0]
 
 
-def test_a_cure_has_the_time_since_the_last_healthy_leadership() -> None:
+def test_a_cure_has_the_time_since_the_last_healthy_leadership(watch) -> None:
     """A member that hangs, follows, has no quorum or is behind its etcd is not a healthy leader."""
-    watch = new_watch()
     assert poll_hung(watch, 2).led >= cures.PERIOD
     poll(watch, 20)
     for at, reported in ((21, {"etcd_leader": 2, "leader_url": M2_URL}), (22, {"healthy": False}), (23, {"behind": 1}), (24, {"leader_url": M2_URL})):
