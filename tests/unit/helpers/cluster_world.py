@@ -11,7 +11,7 @@ import socket
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, Callable, NamedTuple
 
@@ -39,6 +39,31 @@ class Call(NamedTuple):
 READY = "Ready"
 LEADER_KEY = "/horaedb/members/leader"
 SWALLOWED: Reply = (0, None)  # no answer at all, only for this request
+# A template. Its users set the names, ports and URLs that they need.
+MEMBER = Member(
+    host="",
+    name="",
+    address="127.0.0.1",
+    http_port=1,
+    client_port=1,
+    peer_port=2380,
+    data_dir="/var/lib/horaemeta",
+    node_count=3,
+    shard_total=8,
+    topology_type="static",
+    cluster_name="defaultCluster",
+    root_path="/horaedb",
+    client_url="",
+    peer_url="",
+    ports={},
+    other_keys={},
+    directories={},
+    keeper_port=0,
+    former_http_port=0,
+    former_client_port=0,
+    former_client_url="",
+    user="horaemeta",
+)
 
 
 class Server:
@@ -109,29 +134,15 @@ class FakeMember:
 
     def model(self) -> Member:
         client = "http://192.0.2.%d:2379" % self.id
-        return Member(
+        return replace(
+            MEMBER,
             host=self.host,
             name="name-" + self.host,
-            address="127.0.0.1",
             http_port=self.api.port,
             client_port=self.etcd.port,
-            peer_port=2380,
-            data_dir="/var/lib/horaemeta",
-            node_count=3,
-            shard_total=8,
             topology_type=self.world.topology_type,
-            cluster_name="defaultCluster",
-            root_path="/horaedb",
             client_url=client,
             peer_url=client.replace("2379", "2380"),
-            ports={},
-            other_keys={},
-            directories={},
-            keeper_port=0,
-            former_http_port=0,
-            former_client_port=0,
-            former_client_url="",
-            user="horaemeta",
         )
 
     def answer_api(self, method: str, path: str, body: Any) -> Reply:

@@ -7,13 +7,14 @@ import pathlib
 import shutil
 import subprocess
 import time
-import urllib.error
 import urllib.request
 from collections.abc import Iterator
+from dataclasses import replace
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 
 from tests.support.brokers import free_port
+from tests.unit.helpers.cluster_world import MEMBER
 
 
 @contextlib.contextmanager
@@ -36,34 +37,8 @@ def etcd(folder: pathlib.Path) -> Iterator[int]:
 
 
 def topology(*client_ports: int) -> Topology:
-    """Return a topology with one member per etcd client port. The members' other ports are placeholders."""
-    members = tuple(
-        Member(
-            host="meta%d" % number,
-            name="meta%d" % number,
-            address="127.0.0.1",
-            http_port=1,
-            client_port=port,
-            peer_port=1,
-            data_dir="/var/lib/horaemeta",
-            node_count=1,
-            shard_total=8,
-            topology_type="static",
-            cluster_name="defaultCluster",
-            root_path="/horaedb",
-            client_url="http://127.0.0.1:%d" % port,
-            peer_url="http://127.0.0.1:1",
-            ports={},
-            other_keys={},
-            directories={},
-            keeper_port=0,
-            former_http_port=0,
-            former_client_port=0,
-            former_client_url="",
-            user="horaemeta",
-        )
-        for number, port in enumerate(client_ports, 1)
-    )
+    """Return a topology with one member per etcd client port. The members' other fields are placeholders."""
+    members = tuple(replace(MEMBER, host="meta%d" % number, client_port=port) for number, port in enumerate(client_ports, 1))
     return Topology("defaultCluster", "static", 8, 1, "/horaedb", "proxy", 12379, members, ())
 
 
@@ -71,11 +46,8 @@ def _wait(url: str, process: subprocess.Popen[bytes]) -> None:
     deadline = time.monotonic() + 30
     while True:
         assert process.poll() is None, "etcd has ended"
-        try:
-            with urllib.request.urlopen(url, timeout=1) as answer:
-                if b'"true"' in answer.read():
-                    return
-        except (urllib.error.URLError, OSError):
-            pass
+        with contextlib.suppress(OSError), urllib.request.urlopen(url, timeout=1) as answer:
+            if b'"true"' in answer.read():
+                return
         assert time.monotonic() < deadline, "etcd isn't healthy after 30 s"
         time.sleep(0.05)

@@ -42,7 +42,7 @@ def test_an_incomplete_snapshot_is_refused_and_leaves_no_file(tmp_path: pathlib.
     server = Server(lambda _method, _path, _body: (200, line))
     try:
         with pytest.raises(etcd_snapshot.CorruptSnapshot, match="aren't a whole snapshot"):
-            etcd_snapshot.save("http://127.0.0.1:%d" % server.port, str(tmp_path), NAME)
+            etcd_snapshot.save(server.url, str(tmp_path), NAME)
     finally:
         server.stop()
     assert list(tmp_path.iterdir()) == []

@@ -22,12 +22,28 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
 )
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
 
+from tests.support.brokers import free_port
 from tests.unit.helpers.cluster_world import SWALLOWED, Server
 
 
-def refused_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
+def closed_url():
+    return "http://127.0.0.1:%d" % free_port()
+
+
+@contextlib.contextmanager
+def raw_server(respond):
+    """Yield the URL of a server that reads one request and passes the connection to `respond`."""
+
+    def accept():
+        with listener.accept()[0] as connection, contextlib.suppress(ConnectionError):
+            connection.recv(4096)
+            respond(connection)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        thread = threading.Thread(target=accept, daemon=True)
+        thread.start()
+        yield "http://127.0.0.1:%d/" % listener.getsockname()[1]
+        thread.join(2)
 
 
 @pytest.fixture
@@ -36,7 +52,7 @@ def serve():
 
     def start(status, body):
         servers.append(Server(lambda *_: (status, body)))
-        return "http://127.0.0.1:%d/x" % servers[-1].port, servers[-1]
+        return servers[-1].url + "/x", servers[-1]
 
     yield start
     for server in servers:
@@ -53,7 +69,7 @@ def serve():
     ],
 )
 def test_a_closed_port_or_invalid_url_is_unreachable(url, message):
-    url = url.replace("{closed}", str(refused_port()))
+    url = url.replace("{closed}", str(free_port()))
     with pytest.raises(Unreachable, match=message) as caught:
         Client(2).get(url)
     assert caught.value.url == url
@@ -68,43 +84,28 @@ def test_a_server_that_never_answers_times_out(serve):
     assert time.monotonic() - began < 1
 
 
-def test_a_truncated_response_counts_as_unreachable():
+@pytest.mark.parametrize(
+    ("response", "message"),
+    [(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n{", "closed before the end"), (b"SSH-2.0-OpenSSH_9.2\r\n", "isn't speaking HTTP")],
+)
+def test_a_truncated_response_or_another_protocol_counts_as_unreachable(response, message):
     """The daemon may have died while responding. Callers wait for an unreachable daemon, but not for a daemon with a wrong response."""
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-
-        def answer():
-            connection, _address = listener.accept()
-            with connection:
-                connection.recv(4096)
-                connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n{")
-
-        thread = threading.Thread(target=answer, daemon=True)
-        thread.start()
-        with pytest.raises(Unreachable, match="closed before the end"):
-            Client(2).get("http://127.0.0.1:%d/" % listener.getsockname()[1])
-        thread.join(2)
+    with raw_server(lambda connection: connection.sendall(response)) as url, pytest.raises(Unreachable, match=message):
+        Client(2).get(url)
 
 
 def test_a_trickle_of_bytes_does_not_extend_the_timeout():
-    listener = socket.create_server(("127.0.0.1", 0))
-    stop = threading.Event()
-
-    def trickle():
-        connection, _address = listener.accept()
+    def trickle(connection):
         connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n")
-        while not stop.wait(0.05):
+        for _byte in range(100):
+            time.sleep(0.05)
             connection.sendall(b".")
-        connection.close()
 
-    thread = threading.Thread(target=trickle, daemon=True)
-    thread.start()
-    began = time.monotonic()
-    with pytest.raises(Unreachable):
-        Client(0.4).get("http://127.0.0.1:%d/" % listener.getsockname()[1])
-    assert time.monotonic() - began < 1
-    stop.set()
-    thread.join(2)
-    listener.close()
+    with raw_server(trickle) as url:
+        began = time.monotonic()
+        with pytest.raises(Unreachable):
+            Client(0.4).get(url)
+        assert time.monotonic() - began < 1
 
 
 def test_all_requests_of_a_client_share_one_timeout(serve):
@@ -119,22 +120,6 @@ def test_all_requests_of_a_client_share_one_timeout(serve):
     assert time.monotonic() - began < 0.25
 
 
-def test_a_server_with_another_protocol_is_unreachable():
-    listener = socket.create_server(("127.0.0.1", 0))
-
-    def greet():
-        connection, _address = listener.accept()
-        connection.sendall(b"SSH-2.0-OpenSSH_9.2\r\n")
-        connection.close()
-
-    thread = threading.Thread(target=greet, daemon=True)
-    thread.start()
-    with pytest.raises(Unreachable, match="isn't speaking HTTP"):
-        Client(1).get("http://127.0.0.1:%d/" % listener.getsockname()[1])
-    thread.join(2)
-    listener.close()
-
-
 def test_an_oversized_response_is_refused(serve, monkeypatch):
     monkeypatch.setattr(http, "MAX_BODY", 1000)
     url, _server = serve(200, b"x" * 100_000)
@@ -143,7 +128,7 @@ def test_an_oversized_response_is_refused(serve, monkeypatch):
 
 
 def test_proxies_of_the_environment_are_ignored(serve, monkeypatch):
-    monkeypatch.setenv("http_proxy", "http://127.0.0.1:%d" % refused_port())
+    monkeypatch.setenv("http_proxy", closed_url())
     url, _server = serve(200, {"a": 1})
     assert Client(1).get(url).json() == {"a": 1}
 
@@ -206,13 +191,13 @@ def test_the_new_port_is_used_after_a_restart(serve):
     """A restarted daemon must not appear dead, and another program on its former port must not be mistaken for it."""
     other_program, _server = serve(404, b"404 page not found")
     url, _server = serve(200, {})
-    daemon = Daemon(Place(url, "http://127.0.0.1:%d" % refused_port()), Client())
+    daemon = Daemon(Place(url, closed_url()), Client())
     assert daemon.call("GET", "").status == 200 and daemon.url == url
-    daemon = Daemon(Place("http://127.0.0.1:%d" % refused_port(), url), Client())
+    daemon = Daemon(Place(closed_url(), url), Client())
     assert daemon.call("GET", "").status == 200 and daemon.url == url
     assert Daemon(Place(url, other_program), Client()).call("GET", "").status == 200
     with pytest.raises(Unreachable):
-        Daemon(Place("http://127.0.0.1:%d" % refused_port(), other_program), Client()).call("GET", "")
+        Daemon(Place(closed_url(), other_program), Client()).call("GET", "")
 
 
 @pytest.mark.parametrize(("error", "not_sent"), [(socket.gaierror(), True), (OSError(errno.EMFILE, ""), True), (OSError(errno.EHOSTUNREACH, ""), False)])
@@ -242,7 +227,7 @@ def test_a_failed_connection_is_classified_and_the_former_port_is_tried(serve, m
 )
 def test_a_poll_during_a_port_change_distinguishes_running_stopped_and_hung(serve, new, former, failure):
     """Another program must not count as the daemon, and a daemon that hangs on its former port must not count as stopped."""
-    urls = {"daemon": serve(200, {})[0], "other": serve(200, "welcome")[0], "silent": serve(*SWALLOWED)[0], "closed": "http://127.0.0.1:%d" % refused_port()}
+    urls = {"daemon": serve(200, {})[0], "other": serve(200, "welcome")[0], "silent": serve(*SWALLOWED)[0], "closed": closed_url()}
     place = PolledPlace(urls[new], urls[former])
     with pytest.raises(failure) if failure else contextlib.nullcontext() as caught:
         Daemon(place, Client(1)).call("GET", "")

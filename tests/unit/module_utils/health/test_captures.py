@@ -38,20 +38,19 @@ def dynamic_world(make_world):
     return world
 
 
-def find_problems(world):
-    topology = world.topology
-    return checks.problems(topology, observe(topology))
+def problem_texts(world):
+    return [problem.text for problem in checks.problems(world.topology, observe(world.topology))]
 
 
 def test_a_healthy_cluster_has_no_problems(dynamic_world):
-    assert find_problems(dynamic_world) == []
+    assert problem_texts(dynamic_world) == []
 
 
 def test_a_lost_shard_map_is_reported_although_all_nodes_serve(dynamic_world):
     """Diagnosis and nodes report no problem, although every table is unreachable."""
     dynamic_world.serve_shard_map("node shards, mapping lost while all nodes serve")
     dynamic_world.serve_diagnosis("diagnose, mapping lost while all nodes serve")
-    texts = [problem.text for problem in find_problems(dynamic_world)]
+    texts = problem_texts(dynamic_world)
     assert len(texts) == 3
     assert "shards 1, 2, 7 are mapped to no data node, although data node db1" in texts[1]
 
@@ -60,7 +59,7 @@ def test_shards_without_a_data_node_are_reported(dynamic_world):
     dynamic_world.serve_shard_map("node shards, three shards have no node")
     dynamic_world.serve_diagnosis("diagnose, a node just came back and its shards are not open yet")
     dynamic_world.nodes["db3"].shards = {entry["id"]: entry["status"] for entry in captured_body("dynamic", "db shards, opening")}
-    texts = [problem.text for problem in find_problems(dynamic_world)]
+    texts = problem_texts(dynamic_world)
     assert any(text.startswith("shards 3, 6 are mapped to no data node") for text in texts)
     assert any(text.startswith("shard 5 is mapped to no data node, although data node db3") for text in texts)
 
@@ -68,14 +67,14 @@ def test_shards_without_a_data_node_are_reported(dynamic_world):
 def test_shards_that_cannot_be_opened_are_reported(dynamic_world):
     dynamic_world.serve_diagnosis("diagnose, shards that cannot be opened (local storage under dynamic)")
     dynamic_world.nodes["db2"].shards = {entry["id"]: entry["status"] for entry in captured_body("dynamic", "db shards, one that cannot be opened")}
-    texts = [problem.text for problem in find_problems(dynamic_world)]
+    texts = problem_texts(dynamic_world)
     assert "shards 0, 4 are Opening on data node db2 (%s), not Ready" % dynamic_world.nodes["db2"].name in texts
     assert "shards 5, 6 are partialOpen on 172.29.0.41:8831, according to HoraeMeta" in texts
 
 
 def test_shards_mapped_to_a_dead_node_are_reported(dynamic_world):
     dynamic_world.nodes["db3"].stop()
-    texts = [problem.text for problem in find_problems(dynamic_world)]
+    texts = problem_texts(dynamic_world)
     assert "shards 3, 5, 6 are mapped to data node db3 (%s), which doesn't answer" % dynamic_world.nodes["db3"].name in texts
 
 

@@ -10,8 +10,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment
 
 
 def find_problems(world, **options):
-    topology = world.topology
-    return checks.problems(topology, observe(topology, timeout=1.0), **options)
+    return checks.problems(world.topology, observe(world.topology, timeout=1.0), **options)
 
 
 def write_record(world, shards=None):
@@ -164,19 +163,17 @@ def test_each_defect_is_reported_with_its_kind_and_message(world, case):
     inject_fault, expected = CASES[case]
     labels = {host: node.name for host, node in world.nodes.items()}
     labels.update({host: str(member.api.port) for host, member in world.members.items()})
-    topology = world.topology
-    assert checks.problems(topology, observe(topology, timeout=1.0)) == []
+    assert find_problems(world) == []
     inject_fault(world)
-    problems = checks.problems(topology, observe(topology, timeout=1.0))
+    problems = find_problems(world)
     assert [problem.kind for problem in problems] == [kind for kind, _text in expected]
     for problem, (_kind, text) in zip(problems, expected):
         assert text.format(**labels) in problem.text
 
 
 def test_a_stopped_cluster_reports_every_daemon_as_silent(world):
-    topology = world.topology
     world.stop()
-    problems = checks.problems(topology, observe(topology))
+    problems = find_problems(world)
     assert {problem.kind for problem in problems} == {checks.SILENT}
     assert len(problems) == 6
 

@@ -13,6 +13,15 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.verification impor
 from tests.unit.helpers.cluster_world import World
 
 
+@pytest.fixture
+def world(make_world: Callable[..., World]) -> World:
+    return make_world(topology_type="dynamic")
+
+
+def former_owners(topology):
+    return moved_shards.former_owners(topology, observe(topology))
+
+
 def write_record(world: World) -> None:
     observation = observe(world.topology)
     assert verify.assignment_of(world.topology, observation).shards
@@ -30,53 +39,49 @@ def move_shard(world: World, shard: int, new_host: str) -> None:
 def test_a_node_that_lost_a_shard_is_a_former_owner_if_dynamic(make_world: Callable[..., World], topology_type: str, expected: tuple[str, ...]) -> None:
     """Rows are lost unless the node is restarted before the shard returns to it."""
     world = make_world(topology_type=topology_type)
-    assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
+    assert former_owners(world.topology) == ()
     write_record(world)
-    assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
+    assert former_owners(world.topology) == ()
     move_shard(world, 0, "db2")
-    assert moved_shards.former_owners(world.topology, observe(world.topology)) == expected
+    assert former_owners(world.topology) == expected
 
 
-def test_temporary_shard_owners_stay_recorded_until_they_are_restarted(make_world: Callable[..., World]) -> None:
+def test_temporary_shard_owners_stay_recorded_until_they_are_restarted(world: World) -> None:
     """The shard map looks unchanged, but rows are lost if a shard returns to a process that held it while its data node was down."""
-    world = make_world(topology_type="dynamic", nodes=3)
     topology = world.topology
     write_record(world)
     moved_shards.note_return(topology, ["db1", "new"], 1.0)
-    assert moved_shards.former_owners(topology, observe(topology)) == ("db2", "db3")
+    assert former_owners(topology) == ("db2", "db3")
     # The next final test finds the same shard map and writes the record again.
     write_record(world)
     moved_shards.note_restart(topology, "db2", 1.0)
-    assert moved_shards.former_owners(topology, observe(topology)) == ("db3",)
+    assert former_owners(topology) == ("db3",)
     # db3 has a new process. The other running processes had its shards.
     moved_shards.note_return(topology, ["db3"], 1.0)
-    assert moved_shards.former_owners(topology, observe(topology)) == ("db1", "db2")
+    assert former_owners(topology) == ("db1", "db2")
 
 
 @pytest.mark.parametrize("returned", [["db1", "db2", "db3"], ["db4"], []])
-def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(make_world: Callable[..., World], returned: list[str]) -> None:
+def test_a_stopped_cluster_and_a_new_node_have_no_former_owners(world: World, returned: list[str]) -> None:
     """Otherwise all nodes would be restarted again after stop.yml, or after a data node has joined."""
-    world = make_world(topology_type="dynamic", nodes=3)
     write_record(world)
     [*_, last] = world.topology.nodes
     topology = replace(world.topology, nodes=(*world.topology.nodes, replace(last, host="db4", server_addr="192.0.2.24")))
     moved_shards.note_return(topology if "db4" in returned else world.topology, returned, 1.0)
-    assert moved_shards.former_owners(world.topology, observe(world.topology)) == ()
+    assert former_owners(world.topology) == ()
 
 
-def test_the_former_owners_of_a_replaced_node_are_found(make_world: Callable[..., World]) -> None:
+def test_the_former_owners_of_a_replaced_node_are_found(world: World) -> None:
     """A replaced or moved data node takes shards from other processes, which must then be restarted."""
-    world = make_world(topology_type="dynamic", nodes=3)
     write_record(world)
     [first, *others] = world.topology.nodes
     topology = replace(world.topology, nodes=(replace(first, server_addr="192.0.2.99"), *others))
     moved_shards.note_return(topology, ["db1"], 1.0)
-    assert moved_shards.former_owners(topology, observe(topology)) == ("db2", "db3")
+    assert former_owners(topology) == ("db2", "db3")
 
 
-def test_the_settled_check_waits_until_a_new_node_has_a_shard(make_world: Callable[..., World]) -> None:
+def test_the_settled_check_waits_until_a_new_node_has_a_shard(world: World) -> None:
     """A run must not end before the shards of a new data node have moved to it."""
-    world = make_world(topology_type="dynamic", nodes=3)
     for shard in (2, 5):
         move_shard(world, shard, "db1")
     topology = world.topology

@@ -72,9 +72,8 @@ def test_unknown_fields_of_a_newer_release_are_ignored(world):
 
 
 def test_fresh_hosts_are_reported_as_silent_without_leader_or_cluster(world):
-    topology = world.topology
     world.stop()
-    observation = observe(topology)
+    observation = observe(world.topology)
     assert observation.silent
     assert observation.leader is None
     assert observation.cluster is None

@@ -76,10 +76,10 @@ def test_a_planned_move_is_requested_in_a_gap_between_heartbeats(world, phases):
     assert clock.now - 100.0 <= 2 * 2.0 + 0.2
 
 
-@pytest.mark.parametrize("nodes", [11])
-def test_with_many_data_nodes_there_is_no_gap_to_wait_for(make_world, nodes):
+@pytest.mark.parametrize(("nodes", "phases"), [(11, (0.0,)), (3, ())])
+def test_no_wait_with_many_data_nodes_or_without_heartbeat_records(make_world, nodes, phases):
     world = make_world(nodes=nodes)
-    clock = HeartbeatClock(world, (0.0,))
+    clock = HeartbeatClock(world, phases)
     assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, clock) is None
     assert clock.now == 100.0
 
@@ -88,12 +88,6 @@ def test_no_wait_without_a_gap_between_heartbeats(world):
     clock = HeartbeatClock(world, tuple(number / 5 for number in range(10)))
     assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, clock) is None
     assert clock.now - 100.0 < 2.3
-
-
-def test_no_wait_without_heartbeat_records(world):
-    clock = HeartbeatClock(world, ())
-    assert heartbeats.wait_for_gap(world.topology, leader(world), 2.0, clock) is None
-    assert clock.now == 100.0
 
 
 def test_no_wait_for_an_unreachable_leader(world):
@@ -134,19 +128,11 @@ def test_an_outdated_or_invalid_leadership_start_is_not_used(world, change):
     assert heartbeats.until_tick(world.topology, leader(world), 3.5, 2.0, clock) is None
 
 
-def test_a_rolling_restart_of_three_nodes_moves_the_leadership_once(world):
-    """Every election can end in a hung leader."""
+@pytest.mark.parametrize("members", [(), ("meta2", "meta3", "meta1")], ids=["data nodes", "members and data nodes"])
+def test_a_rolling_restart_moves_the_leadership_once(world, members):
+    """Every election can end in a hung leader. The leader is restarted last, and the move away from it also provides the timing for the data nodes."""
     clock = HeartbeatClock(world, (0.2, 0.9, 1.6))
-    for host in ("db1", "db2", "db3"):
-        restart.for_restart({"topology": world.topology.to_dict(), "host": host, "in_step": True}).before_restart(clock)
-        clock.sleep(12.0)
-    assert len(world.moves) == 1
-
-
-def test_rolling_restarts_of_members_and_data_nodes_share_one_leadership_move(world):
-    """The leader is restarted last, and the move away from it also provides the timing for the data nodes' restarts."""
-    clock = HeartbeatClock(world, (0.2, 0.9, 1.6))
-    for host in ("meta2", "meta3", "meta1"):
+    for host in members:
         transfer.TransferRequest(world.topology, "away", host, 2.0).execute(10.0, clock)
         clock.sleep(5.0)
     for host in ("db1", "db2", "db3"):

@@ -17,7 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records import cur
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
 from tests.unit.helpers.clock import Clock
-from tests.unit.helpers.cluster_world import SWALLOWED
+from tests.unit.helpers.cluster_world import SWALLOWED, ok
 
 
 @pytest.fixture(autouse=True)
@@ -74,7 +74,7 @@ def test_a_leader_that_answers_only_the_second_request_is_slow(world):
         return original()
 
     world.members["meta1"].forwards_to = forwards_to
-    observation = observe(world, nodes=(), cluster=False)
+    observation = transfer.observe_members(world.topology)
     assert observation.member("meta1").state is State.SLOW
     assert not checks.member_problems(world.topology, observation)
 
@@ -86,7 +86,7 @@ def test_a_leader_deposed_during_the_request_does_not_count_as_hung(world):
     def forwards_to():
         requests.append(1)
         if len(requests) == read.ROUTED_ASKED:
-            world.broken["/debug/leader"] = (200, {"status": "success", "data": world.topology.member("meta2").client_url})
+            world.broken["/debug/leader"] = ok(world.topology.member("meta2").client_url)
         return "meta1"
 
     world.hangs = {"meta1"}
@@ -95,20 +95,18 @@ def test_a_leader_deposed_during_the_request_does_not_count_as_hung(world):
     assert len(requests) == read.ROUTED_ASKED and not observation.hung
 
 
-def test_a_leader_that_fails_the_routed_request_is_not_ready(world):
-    """A known leader name doesn't prove that the leader serves requests."""
-    world.broken["/api/v1/clusters"] = (500, {"status": "error", "error": "busy"})
-    assert "hasn't answered a request" in "; ".join(map(str, checks.member_problems(world.topology, observe(world, nodes=()))))
-
-
-@pytest.mark.parametrize("empty_clusters", [[], None])
-def test_a_leader_that_has_not_loaded_its_clusters_is_not_ready(world, empty_clusters):
-    """After a restart, a single member is still named as the leader from its previous process.
-
-    A data node that is started then dies of the member's response.
-    """
-    world.broken["/api/v1/clusters"] = (200, {"status": "success", "data": empty_clusters})
-    assert "meta1 is the leader, but has no cluster yet" in "; ".join(map(str, checks.member_problems(world.topology, observe(world, nodes=()))))
+@pytest.mark.parametrize(
+    ("reply", "message"),
+    [
+        ((500, {"status": "error", "error": "busy"}), "hasn't answered a request"),
+        # After a restart, a single member is still named as the leader from its previous process. A data node that starts then exits.
+        (ok([]), "meta1 is the leader, but has no cluster yet"),
+        (ok(None), "meta1 is the leader, but has no cluster yet"),
+    ],
+)
+def test_a_leader_that_returns_no_clusters_is_not_ready(world, reply, message):
+    world.broken["/api/v1/clusters"] = reply
+    assert message in "; ".join(map(str, checks.member_problems(world.topology, observe(world, nodes=()))))
 
 
 def test_the_hung_state_survives_a_json_round_trip(world):
@@ -127,9 +125,9 @@ def test_leading_only_etcd_counts_as_hung_after_the_election_time(world, reporte
     stalls = Stalls(clock)
     for at, hangs in ((0, ()), (6, ()), (10, ()), (10.5, ("meta3",)), (20, ("meta3",))):
         clock.now = at
-        assert stalls.note(observe(world, nodes=(), cluster=False)).hung == hangs
+        assert stalls.note(transfer.observe_members(world.topology)).hung == hangs
     world.leader, world.etcd_leader = "meta3", ""
-    assert stalls.note(observe(world, nodes=(), cluster=False)).hung == ()
+    assert stalls.note(transfer.observe_members(world.topology)).hung == ()
 
 
 @pytest.mark.parametrize("reported_leader", ["meta2", ""])
@@ -149,7 +147,7 @@ def test_repeated_elections_of_different_members_are_not_a_stall(world):
     world.leader = "meta1"
     for at, etcd_leader in ((0, "meta2"), (8, "meta3"), (16, "meta2"), (24, "meta3")):
         clock.now, world.etcd_leader = at, etcd_leader
-        assert stalls.note(observe(world, nodes=(), cluster=False)).hung == ()
+        assert stalls.note(transfer.observe_members(world.topology)).hung == ()
 
 
 def test_the_health_check_reports_the_hung_member_and_the_kill_command(world):
@@ -217,17 +215,18 @@ def test_a_leader_key_of_a_member_that_does_not_lead_is_released(world):
     world.leader, world.etcd_leader = "meta1", "meta2"
     world.set_leader_key("meta1")
     cure = Cure(world.topology, 2.0)
-    assert "named meta1" in cure.act(cure.mark_hung(observe(world, nodes=(), cluster=False)))
+    assert "named meta1" in cure.act(cure.mark_hung(transfer.observe_members(world.topology)))
     assert world.revoked == [77]
-    assert cure.act(cure.mark_hung(observe(world, nodes=(), cluster=False))) is None
+    assert cure.act(cure.mark_hung(transfer.observe_members(world.topology))) is None
 
 
-def test_a_leader_key_that_names_the_etcd_leader_is_kept(world):
-    world.leader, world.etcd_leader = "meta1", "meta2"
-    world.set_leader_key("meta2")
+@pytest.mark.parametrize(("etcd_leader", "key_holder"), [("meta2", "meta2"), ("meta1", "meta3")], ids=["it names etcd's leader", "the cluster is healthy"])
+def test_a_harmless_leader_key_is_kept(world, etcd_leader, key_holder):
+    world.etcd_leader = etcd_leader
+    world.set_leader_key(key_holder)
     cure = Cure(world.topology, 2.0)
-    assert cure.act(cure.mark_hung(observe(world, nodes=(), cluster=False))) is None
-    assert world.revoked == []
+    assert cure.act(cure.mark_hung(observe(world))) is None
+    assert (world.moves, world.revoked) == ([], [])
 
 
 def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_etcd(world):
@@ -236,16 +235,9 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
     world.broken["/api/v1/etcd/moveLeader"] = SWALLOWED
     cure = Cure(world.topology, 0.5, clock)
     for clock.now in (0, 10.5):
-        observation = cure.mark_hung(observe(world, nodes=(), cluster=False))
+        observation = cure.mark_hung(transfer.observe_members(world.topology))
         cure.act(observation)
     assert (observation.hung, world.moves) == (("meta1",), [("meta1", "meta2")])
-
-
-def test_the_cure_changes_nothing_in_a_healthy_cluster(world):
-    world.set_leader_key("meta3")
-    cure = Cure(world.topology, 2.0)
-    assert cure.act(cure.mark_hung(observe(world))) is None
-    assert (world.moves, world.revoked) == ([], [])
 
 
 def test_the_readiness_check_moves_the_leadership_and_reports_the_hung_member(world):
@@ -354,9 +346,7 @@ def test_a_kill_waits_a_limited_time_for_a_member_the_quorum_needs(world, monkey
     world.members["meta3"].healthy = False
     kill_counts = []
     hooks = 5 * [lambda unit: kill_counts.append(unit.kills)] + [lambda _unit: setattr(world.members["meta3"], "healthy", member_returns)]
-    unit = FakeUnit(world, "meta1", hooks=hooks)
-    member = HungMember(world.topology, "meta1", unit, 2.0)
-    member.end(20.0)
+    _member, unit = end_hang(world, hooks=hooks)
     assert unit.kills == 1
     assert not member_returns or kill_counts == 5 * [0]
 
@@ -387,16 +377,10 @@ def test_a_member_that_was_cured_too_often_is_left_to_the_operator(world):
     assert world.hangs == {"meta1"}, "the member must not be killed"
 
 
-def test_a_cure_of_another_member_resets_the_cure_count(world):
-    """Hangs of several members must not count as hangs of a single member."""
+@pytest.mark.parametrize(("later_cures", "age"), [(["meta2", "meta1"], 1), ([], 700)], ids=["another member in between", "old"])
+def test_only_recent_consecutive_cures_count(world, later_cures, age):
     world.hangs, world.leader = {"meta1"}, "meta2"
-    world.add_cures(*cures.MOST * ["meta1"], "meta2", "meta1")
-    assert end_hang(world)[1].kills == 1
-
-
-def test_old_cures_do_not_count(world):
-    world.hangs, world.leader = {"meta1"}, "meta2"
-    world.add_cures(*cures.MOST * ["meta1"], age=700)
+    world.add_cures(*cures.MOST * ["meta1"], *later_cures, age=age)
     assert end_hang(world)[1].kills == 1
 
 

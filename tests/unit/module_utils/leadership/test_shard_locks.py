@@ -26,12 +26,15 @@ class RenewingClock(Clock):
             self._world.leases = dict.fromkeys(self._world.leases, 30)
 
 
-@pytest.mark.parametrize("seconds_left", [30, 25, 20, 19])
-def test_a_node_whose_locks_are_renewed_is_restarted_at_once(world, seconds_left):
+@pytest.mark.parametrize(
+    ("holder", "seconds_left", "waited"),
+    [("db1", 30, 0), ("db1", 25, 0), ("db1", 20, 0), ("db1", 19, 0), ("db2", 9, 0), ("db1", 14, pytest.approx(15))],
+)
+def test_a_node_waits_only_for_its_own_unrenewed_lock_and_at_most_half_its_ttl(world, holder, seconds_left, waited):
     clock = Clock()
-    world.hold_lock(0, "db1", seconds_left)
+    world.hold_lock(0, holder, seconds_left)
     shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), clock=clock)
-    assert clock.now == 0
+    assert clock.now == waited
 
 
 def test_a_restart_waits_for_the_late_renewal_of_a_lock(world):
@@ -82,20 +85,6 @@ def test_a_leadership_move_without_a_stop_does_not_wait_for_locks(world):
     world.hold_lock(0, "db1", 10)
     TransferRequest(world.topology, "moved", None).execute(30.0, clock)
     assert clock.now < 3.0
-
-
-def test_another_nodes_lock_is_not_waited_for(world):
-    clock = Clock()
-    world.hold_lock(1, "db2", 9)
-    shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), clock=clock)
-    assert clock.now == 0
-
-
-def test_the_wait_for_an_unrenewed_lock_ends_after_half_its_ttl(world):
-    clock = Clock()
-    world.hold_lock(0, "db1", 14)
-    shard_locks.wait_until_renewed(world.topology, world.topology.node("db1"), clock=clock)
-    assert clock.now == pytest.approx(15)
 
 
 def test_an_unreachable_etcd_delays_a_restart_only_briefly(world):

@@ -12,6 +12,12 @@ from tests.unit.helpers.clock import Clock
 
 ELECTION_ERROR = (500, {"status": "error", "error": "(#500)move leader", "msg": "etcdserver: leader changed"})
 FALSE_SUCCESS = (200, {"status": "success", "data": "ok"})
+FAULTS = {
+    "down": lambda member: member.stop(),
+    "unhealthy": lambda member: setattr(member, "healthy", False),
+    "learner": lambda member: setattr(member, "learner", True),
+    "lagging": lambda member: setattr(member, "applied", 10),
+}
 
 
 def execute(world, state, host=None, timeout=3.0):
@@ -24,16 +30,11 @@ def no_settling_time(monkeypatch):
     monkeypatch.setattr(transfer, "SETTLED", 0.0)
 
 
-def test_away_moves_the_leadership_off_the_leader(world):
-    moved = execute(world, "away", "meta1")
-    assert (moved.before, moved.after, world.leader) == ("meta1", "meta2", "meta2")
-    assert world.moves == [("meta1", "meta2")]
-
-
-def test_away_from_a_follower_changes_nothing(world):
-    moved = execute(world, "away", "meta2")
-    assert (moved.before, moved.after) == ("meta1", "meta1")
-    assert world.moves == []
+@pytest.mark.parametrize(("host", "leader", "moves"), [("meta1", "meta2", [("meta1", "meta2")]), ("meta2", "meta1", [])])
+def test_away_moves_the_leadership_only_if_the_host_leads(world, host, leader, moves):
+    moved = execute(world, "away", host)
+    assert (moved.before, moved.after, world.leader) == ("meta1", leader, leader)
+    assert world.moves == moves
 
 
 def test_at_moves_the_leadership_to_the_host_once(world):
@@ -61,18 +62,11 @@ def test_a_timeout_reports_the_last_answer(world):
         execute(world, "away", "meta1", timeout=1.0)
 
 
-@pytest.mark.parametrize("fault", ["down", "unhealthy", "learner", "lagging"])
+@pytest.mark.parametrize("fault", FAULTS)
 def test_only_a_member_in_sync_may_take_over(world, fault):
     world.clusters = [dict(world.clusters[0], Name="another")]
-    member = world.members["meta2"]
-    topology = world.topology
-    {
-        "down": member.stop,
-        "unhealthy": lambda: setattr(member, "healthy", False),
-        "learner": lambda: setattr(member, "learner", True),
-        "lagging": lambda: setattr(member, "applied", 10),
-    }[fault]()
-    assert TransferRequest(topology, "moved", None, 0.5).execute(3.0).after == "meta3"
+    FAULTS[fault](world.members["meta2"])
+    assert execute(world, "moved").after == "meta3"
 
 
 def test_a_move_fails_while_a_follower_still_reports_the_old_leader(world):
@@ -111,12 +105,11 @@ def test_the_leader_is_looked_up_for_every_attempt(world):
 def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
     """With meta2 down, the quorum needs both other members, whichever of them leads."""
     world.leader = leader
-    topology = world.topology
     world.members["meta2"].stop()
     with pytest.raises(TransferRefused, match=r"stopping the member on meta1 would leave 1 .* of 3, and the quorum is 2: get meta2 healthy first"):
-        TransferRequest(topology, "away", "meta1", 0.5).execute(3.0)
+        execute(world, "away", "meta1")
     with pytest.raises(TransferRefused, match="quorum"):
-        TransferRequest(topology, "away", "meta1", 0.5).predict()
+        TransferRequest(world.topology, "away", "meta1", 0.5).predict()
     assert world.moves == []
 
 
@@ -151,9 +144,8 @@ def test_the_only_healthy_member_of_two_may_not_be_stopped(make_world):
 
 @pytest.mark.usefixtures("no_settling_time")
 def test_a_member_that_is_already_down_may_be_stopped(world):
-    topology = world.topology
     world.members["meta3"].stop()
-    assert TransferRequest(topology, "away", "meta3", 0.5).execute(3.0).after == "meta1"
+    assert execute(world, "away", "meta3").after == "meta1"
 
 
 def test_a_refusal_waits_until_an_election_would_be_over(world, monkeypatch):
@@ -206,9 +198,8 @@ def test_a_prediction_moves_nothing(world, state, host, after):
 
 
 def test_the_prediction_for_fresh_hosts_has_no_leader(world):
-    topology = world.topology
     world.stop()
-    assert TransferRequest(topology, "away", "meta1").predict().after is None
+    assert TransferRequest(world.topology, "away", "meta1").predict().after is None
 
 
 def test_a_member_that_is_killed_late_in_a_move_is_waited_for(world, monkeypatch):

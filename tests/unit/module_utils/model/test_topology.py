@@ -37,6 +37,10 @@ topologies = st.builds(
 )
 
 
+def topology_with(**changes) -> Topology:
+    return Case("", {}, **changes).built().topology
+
+
 @given(topologies)
 def test_round_trip_through_json(topology: Topology) -> None:
     assert Topology.from_dict(json.loads(json.dumps(topology.to_dict()))) == topology
@@ -75,7 +79,7 @@ def test_everything_is_derived_from_the_inventory() -> None:
 @pytest.mark.parametrize(("members", "quorum"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)])
 def test_the_quorum_is_a_majority_of_the_members(members: int, quorum: int) -> None:
     hosts = {"m%d" % n: {"ansible_host": "192.0.2.%d" % n} for n in range(members)}
-    assert Case("", {}, start=(hosts, NODES)).built().topology.quorum == quorum
+    assert topology_with(start=(hosts, NODES)).quorum == quorum
 
 
 @pytest.mark.parametrize(
@@ -94,7 +98,7 @@ def test_the_quorum_is_a_majority_of_the_members(members: int, quorum: int) -> N
     ],
 )
 def test_precedence_is_environment_then_settings_then_variable_then_derived_value(variables: dict[str, object], count: int) -> None:
-    topology = Case("", {}, members={"meta2": variables}).built().topology
+    topology = topology_with(members={"meta2": variables})
     assert [member.node_count for member in topology.members] == [3, count, 3]
 
 
@@ -113,7 +117,7 @@ def test_the_environment_of_a_data_node_overrides_its_settings() -> None:
         },
     }
     environment_and_settings = {"horaedb_environment": environment, "horaedb_settings": settings}
-    first, second, third = Case("", {}, nodes={"db1": environment_and_settings, "db2": {"horaedb_settings": settings}}).built().topology.nodes
+    first, second, third = topology_with(nodes={"db1": environment_and_settings, "db2": {"horaedb_settings": settings}}).nodes
     assert (first.name, first.meta_addr, first.cluster_name) == ("db1.example.com:8831", "http://meta.example.com:2379", "other")
     assert first.etcd_addrs == ("a.example.com:2379", "b.example.com:2379")
     assert (second.name, second.meta_addr, second.cluster_name) == (
@@ -126,14 +130,14 @@ def test_the_environment_of_a_data_node_overrides_its_settings() -> None:
 
 
 def test_a_port_given_as_a_string_becomes_a_number() -> None:
-    topology = Case("", {}, members={"*": {"horaemeta_http_port": " 8081 "}}).built().topology
+    topology = topology_with(members={"*": {"horaemeta_http_port": " 8081 "}})
     assert {member.http_port for member in topology.members} == {8081}
 
 
 def test_the_ports_of_a_member_follow_its_advertised_urls() -> None:
     """Other hosts connect to the port in the URL, so HoraeMeta has to use that port."""
     settings = {"advertise-client-urls": "http://meta1.example.com:3379", "advertise-peer-urls": "http://meta1.example.com:3380"}
-    topology = Case("", {}, members={"meta1": {"horaemeta_settings": settings}}).built().topology
+    topology = topology_with(members={"meta1": {"horaemeta_settings": settings}})
     first = topology.members[0]
     assert (first.client_port, first.peer_port) == (3379, 3380)
     assert topology.initial_cluster.startswith("meta1=http://meta1.example.com:3380,")
@@ -159,27 +163,20 @@ def test_horaedb_meta_endpoint_selects_the_meta_and_etcd_addresses(
     """
     single_host = {"one": {"ansible_host": "192.0.2.10"}}
     change = {"*": {"horaedb_meta_endpoint": endpoint}}
-    single_node = Case("", {}, start=(single_host, single_host), nodes=change).built().topology.nodes[0]
+    single_node = topology_with(start=(single_host, single_host), nodes=change).nodes[0]
     assert (single_node.meta_addr, single_node.etcd_addrs) == (single_member_address, ("192.0.2.10:2379",))
-    node = Case("", {}, nodes=change).built().topology.nodes[0]
+    node = topology_with(nodes=change).nodes[0]
     assert (node.meta_addr, node.etcd_addrs) == (cluster_address, tuple(etcd_addresses))
 
 
 def test_local_storage_defaults_to_the_data_directory() -> None:
     """Local storage can set its own directory. Remote storage has no directory."""
-    first, second, third = (
-        Case(
-            "",
-            {},
-            nodes={
-                "db1": {"horaedb_data_dir": "/srv/db"},
-                "db2": {"horaedb_wal": {"type": "Local", "data_dir": "/fast/wal"}},
-                "db3": REMOTE,
-            },
-        )
-        .built()
-        .topology.nodes
-    )
+    nodes = {
+        "db1": {"horaedb_data_dir": "/srv/db"},
+        "db2": {"horaedb_wal": {"type": "Local", "data_dir": "/fast/wal"}},
+        "db3": REMOTE,
+    }
+    first, second, third = topology_with(nodes=nodes).nodes
     assert (first.store_dir, first.wal_dir) == ("/srv/db", "/srv/db")
     assert (second.store_dir, second.wal_dir) == ("/var/lib/horaedb", "/fast/wal")
     assert (third.store, third.store_dir, third.wal, third.wal_dir) == ("S3", "", "Kafka", "")

@@ -19,8 +19,8 @@ SECOND_CLUSTER = ClusterEntry("second", 1, 2, "static", 100)
 class SchedulerWorld(World):
     """A fake cluster with the scheduler state that the leader keeps in memory."""
 
-    def __init__(self, topology_type: str = "dynamic") -> None:
-        super().__init__(topology_type=topology_type)
+    def __init__(self) -> None:
+        super().__init__(topology_type="dynamic")
         self.frozen = False
         self.affinities: dict[int, int] = {}
 
@@ -77,13 +77,9 @@ def test_a_shard_affinity_is_set_removed_and_validated(world: SchedulerWorld) ->
         schedule(world).allow_others(99, 0)
 
 
-def test_scheduling_is_refused_for_a_static_cluster() -> None:
-    static = SchedulerWorld("static")
-    try:
-        with pytest.raises(SchedulingRefused, match="static topology"):
-            schedule(static)
-    finally:
-        static.stop()
+def test_scheduling_is_refused_for_a_static_cluster(make_world) -> None:
+    with pytest.raises(SchedulingRefused, match="static topology"):
+        schedule(make_world(topology_type="static"))
 
 
 class FakeClusterApi:

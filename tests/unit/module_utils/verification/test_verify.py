@@ -13,17 +13,16 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification.verify import Failed, Gate
 
+from tests.unit.helpers.cluster_world import refused
+
 KEY = assignment.key("defaultCluster")
-NO_ROUTE = (400, {"code": 400, "message": 'Internal err: Execution error: Table is not found, "table:t".'})
-TABLE_RECOVERING = (
-    400,
-    {
-        "code": 400,
-        "message": "Internal err:Rpc error, code:500, message:Failed to find table, table_name:t3, err:Table is not ready, "
-        "err:Invalid table status, status:Recovering.",
-    },
+TABLE = write_read_test.TABLES[0]
+NO_ROUTE = refused('Internal err: Execution error: Table is not found, "table:t".')
+TABLE_RECOVERING = refused(
+    "Internal err:Rpc error, code:500, message:Failed to find table, table_name:t3, err:Table is not ready, "
+    "err:Invalid table status, status:Recovering."
 )
-RECOVERING = (400, {"code": 400, "message": "Table is not ready, err:Invalid table status, status:Recovering"})
+RECOVERING = refused("Table is not ready, err:Invalid table status, status:Recovering")
 
 
 def pass_gate(world, timeout=1.0, stable=3, **options):
@@ -73,8 +72,7 @@ def test_a_timeout_reports_every_problem(world):
 )
 def test_a_scope_checks_only_its_own_hosts(world, scope, inject_fault, heading):
     world.broken["/api/v1/getNodeShards"] = (500, {})
-    topology = world.topology
-    gate = Gate(topology, scope, request_timeout=5)
+    gate = Gate(world.topology, scope, request_timeout=5)
     verify.passed(gate, 1.0, 3, 0.05)
     hosts = {call.host for call in world.calls}
     assert hosts == ({"meta1", "meta2", "meta3"} if scope == verify.MEMBERS else {"db1", "db2", "db3"})
@@ -120,23 +118,18 @@ def test_lost_shards_of_a_node_that_restarts_later_do_not_block(world, monkeypat
 
 
 def test_a_dry_run_treats_unreachable_hosts_as_not_yet_deployed(world):
-    topology = world.topology
     world.nodes["db3"].stop()
-    dry = Gate(topology, request_timeout=5, dry=True)
-    notes = verify.passed(dry, 1.0, 3, 0.05).notes
-    assert ["db3" in note for note in notes] == [True, True]
+    assert ["db3" in note for note in pass_gate(world, dry=True).notes] == [True, True]
     world.nodes["db1"].shards[3] = "Opening"
     with pytest.raises(Failed, match="shard 3 is Opening"):
-        verify.passed(dry, 0.1, 3, 0.05)
+        pass_gate(world, timeout=0.1, dry=True)
 
 
 def test_a_dry_run_on_fresh_hosts_passes(world):
-    topology = world.topology
     world.stop()
-    passed = verify.passed(Gate(topology, request_timeout=5, dry=True), 1.0, 3, 0.05)
-    assert len(passed.notes) == 6
+    assert len(pass_gate(world, dry=True).notes) == 6
     with pytest.raises(Failed):
-        verify.passed(Gate(topology, request_timeout=5), 0.1, 3, 0.05)
+        pass_gate(world, timeout=0.1)
 
 
 def sql_verbs(world):
@@ -164,7 +157,7 @@ def test_a_create_that_succeeded_without_a_response_is_not_repeated(world, monke
 
     def create_without_response(call):
         if call.verb == "CREATE":
-            world.tables[write_read_test.TABLES[0]] = None
+            world.tables[TABLE] = None
             time.sleep(0.3)
 
     world.before_answer = create_without_response
@@ -175,20 +168,20 @@ def test_a_create_that_succeeded_without_a_response_is_not_repeated(world, monke
 def test_a_table_known_only_to_horaemeta_is_deleted_and_recreated(world, monkeypatch):
     """Otherwise the missing table would prevent the whole shard from opening at the next restart of its node."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
-    world.listed_only.add(write_read_test.TABLES[0])
+    world.listed_only.add(TABLE)
     world.members["meta1"].api.stop()
     monkeypatch.setattr(verify.Gate, "check", lambda _gate, _cure: (None, []))
     notes = run_write_read_test(world, timeout=5).notes
     assert "horaedb_cluster_smoke of the write-read test was incomplete" in notes[0]
     assert "ansible-playbook horaedb.cluster.restart" in notes[0], "the shard's version differs until then"
     assert len(notes) == 1
-    assert list(world.tables) == [write_read_test.TABLES[0]]
+    assert list(world.tables) == [TABLE]
     assert world.listed_only == set()
 
 
 def test_a_failure_to_delete_table_metadata_is_reported(world, monkeypatch):
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
-    world.listed_only.add(write_read_test.TABLES[0])
+    world.listed_only.add(TABLE)
     world.broken["/api/v1/table"] = (500, {"status": "error", "error": "(#500)table error", "msg": "(#404)shard not found\nserver.go:3311"})
     notes = run_write_read_test(world, timeout=5).notes
     assert [note.endswith("/api/v1/table answered HTTP 500: (#500)table error: (#404)shard not found") for note in notes] == [True]
@@ -201,7 +194,7 @@ MISMATCH = "Internal err:Rpc error, code:500, message:" + "plan " * 100 + "Shard
 def test_the_second_table_is_used_if_the_first_cannot_be_created(world, monkeypatch):
     """A node has the table, but HoraeMeta hasn't mapped it. Every CREATE on that shard is refused until the node is restarted."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
-    world.refused_creates[write_read_test.TABLES[0]] = MISMATCH
+    world.refused_creates[TABLE] = MISMATCH
     notes = run_write_read_test(world, timeout=5).notes
     assert list(world.tables) == [write_read_test.TABLES[1]]
     assert len(notes) == 1
@@ -216,9 +209,9 @@ def test_no_table_is_replaced_while_a_shard_is_lost(world, monkeypatch, failure_
     """With a replacement table on another shard, the cluster would pass without the lost shard."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
     if failure_mode == "listed":
-        world.listed_only.add(write_read_test.TABLES[0])
+        world.listed_only.add(TABLE)
     else:
-        world.refused_creates[write_read_test.TABLES[0]] = MISMATCH
+        world.refused_creates[TABLE] = MISMATCH
     world.view = world.view[1:]
     with pytest.raises(Failed, match="CREATE through data node db1"):
         run_write_read_test(world, timeout=1)
@@ -229,8 +222,8 @@ def test_no_table_is_replaced_while_a_shard_is_lost(world, monkeypatch, failure_
 def test_a_table_that_another_node_finds_is_not_deleted(world, monkeypatch):
     """A routing failure on the first node must not be mistaken for a missing table."""
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.1)
-    world.tables[write_read_test.TABLES[0]] = "of an older run"
-    exists = (400, {"code": 400, "message": "table already exists"})
+    world.tables[TABLE] = "of an older run"
+    exists = refused("table already exists")
 
     def find_nothing(call):
         if (call.host, call.path) == ("db1", "/sql"):
@@ -239,7 +232,7 @@ def test_a_table_that_another_node_finds_is_not_deleted(world, monkeypatch):
     world.before_answer = find_nothing
     with pytest.raises(Failed, match="CREATE through data node db1"):
         run_write_read_test(world, timeout=1)
-    assert world.tables == {write_read_test.TABLES[0]: "of an older run"}
+    assert world.tables == {TABLE: "of an older run"}
     assert not [call for call in world.calls if call.path == "/api/v1/table"]
 
 
@@ -272,7 +265,7 @@ def test_a_row_overwritten_by_a_concurrent_run_is_written_again(world):
 
     def overwrite(call):
         if (call.host, call.verb) == ("db2", "SELECT") and sql_verbs(world).count("INSERT") < 4:
-            world.tables[write_read_test.TABLES[0]] = "of another run"
+            world.tables[TABLE] = "of another run"
 
     world.before_answer = overwrite
     run_write_read_test(world)
@@ -288,14 +281,14 @@ def test_a_row_that_stays_outdated_is_a_lost_write(world):
 
 @pytest.mark.parametrize("errors", [[NO_ROUTE], [RECOVERING, NO_ROUTE], [(503, b"")]])
 def test_a_transient_routing_error_is_retried(world, errors):
-    world.tables[write_read_test.TABLES[0]] = None
+    world.tables[TABLE] = None
     world.nodes["db1"].sql = list(errors)
     assert run_write_read_test(world).notes == ()
-    assert world.tables[write_read_test.TABLES[0]]
+    assert world.tables[TABLE]
 
 
 def test_a_retried_select_does_not_repeat_the_insert(world):
-    world.tables[write_read_test.TABLES[0]] = None
+    world.tables[TABLE] = None
     world.nodes["db3"].sql = [NO_ROUTE, NO_ROUTE]
     run_write_read_test(world)
     assert [call.verb for call in world.calls].count("INSERT") == 1
@@ -375,10 +368,3 @@ def test_an_assignment_survives_json():
     original = Assignment("c", "static", {0: "a:1", 11: "b:2"}, ("a:1", "b:2"))
     assert Assignment.from_json(original.to_json()) == original
     assert Assignment.from_json(original.to_json(indent=1)) == original
-
-
-def test_a_record_write_whose_response_was_lost_counts_as_successful(world):
-    """A member can die between writing and responding. The run must not mistake its own record for the record of another process."""
-    observation, new_record = write_record(world)
-    world.kv[KEY] = (new_record.to_json(), world.kv[KEY][1] + 1)
-    verify.write_record(world.topology, observation, new_record, 1.0)
