@@ -71,28 +71,16 @@ def _tool(options: argparse.Namespace) -> None:
     os.execvpe(options.tool, [options.tool, *options.arguments], dict(variables))
 
 
-def _demo(_options: argparse.Namespace) -> None:
-    demo.run()
-
-
 def _test(options: argparse.Namespace) -> int:
     stage_names = [*options.stage, *(f"{stages.MOLECULE_PREFIX}{name}" for name in options.scenario)]
     return testing.run(stage_names, options.keep_going, options.minutes, options.suite)
-
-
-def _docs(_options: argparse.Namespace) -> None:
-    reference.run()
-
-
-def _clean(_options: argparse.Namespace) -> None:
-    cleaning.run()
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m lab", description="Container hosts, and the commands that use them.")
     commands = parser.add_subparsers(dest="action", required=True, metavar="COMMAND")
 
-    def distro(command: argparse.ArgumentParser) -> None:
+    def add_distro_option(command: argparse.ArgumentParser) -> None:
         command.add_argument("--distro", choices=recipe.DISTROS, default=recipe.default_distro())
 
     command = commands.add_parser("setup", help="install everything that a demo or a test needs")
@@ -104,7 +92,7 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("arguments", nargs=argparse.REMAINDER)
     command.set_defaults(run=_tool)
 
-    commands.add_parser("demo", help="deploy a cluster on six hosts, and print a query").set_defaults(run=_demo)
+    commands.add_parser("demo", help="deploy a cluster on six hosts, and print a query").set_defaults(run=lambda _options: demo.run())
 
     command = commands.add_parser("test", help="run all tests, or some stages of them")
     command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; default: all")
@@ -114,12 +102,12 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("--minutes", type=int, help="time limit for longer tests: HORAE_KILLS=all, HORAE_FAULTS=all")
     command.set_defaults(run=_test)
 
-    commands.add_parser("docs", help="write the reference of modules and roles into build/docs").set_defaults(run=_docs)
+    commands.add_parser("docs", help="write the reference of modules and roles into build/docs").set_defaults(run=lambda _options: reference.run())
 
-    commands.add_parser("clean", help="remove everything that the other commands created").set_defaults(run=_clean)
+    commands.add_parser("clean", help="remove everything that the other commands created").set_defaults(run=lambda _options: cleaning.run())
 
     command = commands.add_parser("image", help="build the image of a lab host")
-    distro(command)
+    add_distro_option(command)
     command.set_defaults(run=_image)
 
     command = commands.add_parser("up", help="create a lab with exactly these hosts, and write its inventory")
@@ -127,7 +115,7 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("--host", action="append", default=[], metavar="NAME:GROUP,...", help="a host and its inventory groups; repeat it")
     command.add_argument("--without-python", action="append", default=[], metavar="NAME", help="remove Python from this host; repeat it")
     command.add_argument("--inventory", type=Path, metavar="FILE", help="where to write the inventory; default: the lab's folder")
-    distro(command)
+    add_distro_option(command)
     command.set_defaults(run=_up)
 
     command = commands.add_parser("down", help="remove a lab: its hosts, network and files")

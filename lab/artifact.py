@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import tarfile
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Sequence
 from pathlib import Path
 
 from lab import cores
@@ -17,14 +17,13 @@ LEFT_OUT = ("lab/", "tests/", "molecule/", "extensions/", "build/", ".collection
 MUST_HAVE = ("README.md", "LICENSE", "LICENSES/", "MANIFEST.json", "playbooks/site.yml", "plugins/modules/", "roles/horaemeta/", "roles/horaedb/")
 
 
-def wrong_contents(names: Iterable[str]) -> list[str]:
-    entries = list(names)
+def wrong_contents(entries: Sequence[str]) -> list[str]:
     extra = [f"{name} must not be in it" for name in LEFT_OUT if any(entry.startswith(name) for entry in entries)]
     missing = [f"{name} is missing" for name in MUST_HAVE if not any(entry.startswith(name) for entry in entries)]
     return extra + missing
 
 
-def _built(context: Context, folder: Path) -> Path:
+def _build(context: Context, folder: Path) -> Path:
     context.call("ansible-galaxy", "collection", "build", "--force", "--output-path", str(folder))
     [archive] = folder.glob("*.tar.gz")
     with tarfile.open(archive) as content:
@@ -55,7 +54,7 @@ def _install_and_load(context: Context, archive: Path, folder: Path) -> None:
 
 def check(context: Context) -> None:
     with tempfile.TemporaryDirectory(prefix="artifact-") as name:
-        archive = _built(context, Path(name))
+        archive = _build(context, Path(name))
         for number, core_context in enumerate((context, *cores.contexts(context))):
             folder = Path(name) / str(number)
             folder.mkdir()

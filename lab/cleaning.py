@@ -16,7 +16,7 @@ MADE_IN_CACHE = (
     *("labs", "venv-demo-*", "venv-test-*", "venv-core-*", "venv-bench-*", "uv", "code", "tools", "ansible-test"),
     *("sanity-*", "image-*", "tools-*", "wheels-*", "kafka-*", ".*.lock"),
 )
-LEFT = "left: Debian packages that were installed, and the kernel's limit on inotify instances if it was raised"
+NOT_REMOVED = "left: Debian packages that were installed, and the kernel's limit on inotify instances if it was raised"
 
 
 def _remove(paths: Iterable[Path]) -> None:
@@ -58,4 +58,4 @@ def run() -> None:
         announce(f"images, environments and tools stay, because labs of {', '.join(others)} use them")
     else:
         _remove(path for pattern in MADE_IN_CACHE for path in CACHE.glob(pattern))
-    announce(LEFT)
+    announce(NOT_REMOVED)

@@ -23,23 +23,20 @@ NODES = tuple(Host(f"db{number}", ("horaedb",)) for number in (1, 2, 3))
 INVENTORY = ROOT / "inventories" / "lab" / "hosts.yml"
 HTTP_PORT = 5440
 QUERY_TIMEOUT = 30
-BANNER_WIDTH = 100
+BANNER_LINE = "=" * 100
 # The hosts of a lab can't be reached through a proxy.
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-def banner(text: str) -> str:
-    line = "=" * BANNER_WIDTH
-    return f"{line}\n{text}\n{line}"
-
-
 def kind_banner(simulators: bool) -> str:
     if simulators:
-        return banner(
+        text = (
             "SIMULATORS of HoraeMeta and HoraeDB run in this demo, over a real etcd: HoraeDB publishes no binaries.\n"
             "To run the real ones: HORAE_META_BIN=/path/to/horaemeta-server HORAE_DB_BIN=/path/to/horaedb-server make demo"
         )
-    return banner("REAL BINARIES run in this demo, the ones named by HORAE_META_BIN and HORAE_DB_BIN.")
+    else:
+        text = "REAL BINARIES run in this demo, the ones named by HORAE_META_BIN and HORAE_DB_BIN."
+    return f"{BANNER_LINE}\n{text}\n{BANNER_LINE}"
 
 
 def query_command(address: str, statement: str) -> str:

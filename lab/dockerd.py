@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 from typing import Optional
 
-from lab import engine, packages, recipe
+from lab import engine, packages, recipe, watched
 from lab.console import LabError, announce, run, wait_until
 from lab.paths import CACHE, locked, write_atomically
 
@@ -28,11 +28,10 @@ ENOUGH_MEMORY = 16 * 2**30
 def _identity(pid: int) -> Optional[str]:
     """Return the process's pid and start time, because the pid alone could belong to another process later."""
     try:
-        fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+        stat = watched.parse_stat(Path(f"/proc/{pid}/stat").read_text())
     except FileNotFoundError:
         return None
-    dead = fields[0] == "Z"
-    return None if dead else f"{pid} {fields[19]}"
+    return f"{pid} {stat[1]}" if stat else None
 
 
 def _started_here() -> Optional[int]:

@@ -8,8 +8,9 @@ import shutil
 import sys
 import tempfile
 from collections.abc import Collection, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 from lab import cores, dockerd, image, kafka, packages, recipe, venvs
 from lab.console import LabError, announce, run
@@ -65,7 +66,7 @@ def _make_wheels(distro: str) -> None:
         wheels.rename(target)
 
 
-def _has(tool: str) -> bool:
+def _has_tool(tool: str) -> bool:
     return all((TOOLS_BIN / name).exists() or shutil.which(name) for name in TOOL_PACKAGES[tool][1].values())
 
 
@@ -118,18 +119,13 @@ def _ensure_environments(purpose: str, parts: Collection[str], distro: str) -> N
         cores.ensure()
 
 
-def _ensure_tools(_purpose: str, parts: Collection[str], _distro: str) -> None:
-    for tool in [tool for tool in TOOL_PACKAGES if tool in parts and not _has(tool)]:
+def _ensure_tools(parts: Collection[str]) -> None:
+    for tool in [tool for tool in TOOL_PACKAGES if tool in parts and not _has_tool(tool)]:
         with locked("tools"):
-            if not _has(tool):
+            if not _has_tool(tool):
                 _fetch_tools(tool)
     if KAFKA in parts:
         kafka.ensure()
-
-
-def _ensure_image(_purpose: str, parts: Collection[str], distro: str) -> None:
-    if ENGINE in parts:
-        image.ensure(distro)
 
 
 def ensure(purpose: str, parts: Collection[str] = EVERYTHING) -> Path:
@@ -143,7 +139,9 @@ def ensure(purpose: str, parts: Collection[str] = EVERYTHING) -> Path:
     packages.install(_missing_packages(purpose, parts, distro))
     # These mostly wait for downloads, so run them in parallel.
     with ThreadPoolExecutor() as pool:
-        futures = [pool.submit(make, purpose, parts, distro) for make in (_ensure_environments, _ensure_tools, _ensure_image)]
+        futures: list[Future[Any]] = [pool.submit(_ensure_environments, purpose, parts, distro), pool.submit(_ensure_tools, parts)]
+        if ENGINE in parts:
+            futures.append(pool.submit(image.ensure, distro))
     for future in futures:
         future.result()
     return venv / "bin"

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import ipaddress
 import json
 import os
 import shutil
 import socket
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -84,7 +83,7 @@ def _kind(host: Host, image_tag: str) -> str:
     return image_tag + (" without python" if host.without_python else "")
 
 
-def _make(lab: Lab, host: Host, image_tag: str, address: str, authorized: str) -> None:
+def _create(lab: Lab, host: Host, image_tag: str, address: str, authorized: str) -> None:
     name = lab.container(host.name)
     flags = engine.systemd_flags(engine.cgroup_version())
     labels = [*_labels(lab), f"--label={LABEL}.host={host.name}", f"--label={LABEL}.kind={_kind(host, image_tag)}"]
@@ -142,10 +141,8 @@ def _addresses(hosts: Sequence[Host], kept: Mapping[str, str], subnet: ipaddress
         raise LabError(f"a lab's network holds fewer than {len(hosts)} hosts") from None
 
 
-@contextlib.contextmanager
-def _alone(lab: Lab) -> Iterator[None]:
-    with locked(f"lab-{lab.name}-{CHECKOUT_TAG}"):
-        yield
+def _lock_name(lab: Lab) -> str:
+    return f"lab-{lab.name}-{CHECKOUT_TAG}"
 
 
 def _has_our_keys(lab: Lab, container: Container) -> bool:
@@ -156,7 +153,7 @@ def _has_our_keys(lab: Lab, container: Container) -> bool:
 def up(lab: Lab, hosts: Sequence[Host], distro: str, inventory_path: Optional[Path] = None) -> Path:
     """Make the lab consist of exactly these hosts: keep matching ones, create missing ones, remove the rest."""
     image_tag = image.ensure(distro)
-    with _alone(lab):
+    with locked(_lock_name(lab)):
         return _up(lab, hosts, image_tag, inventory_path)
 
 
@@ -180,14 +177,13 @@ def _up(lab: Lab, hosts: Sequence[Host], image_tag: str, inventory_path: Optiona
 
     def start_host(host: Host) -> None:
         if host.name not in kept:
-            _make(lab, host, image_tag, addresses[host.name], authorized)
+            _create(lab, host, image_tag, addresses[host.name], authorized)
         elif not kept[host.name].running:
             engine.docker("start", lab.container(host.name))
         _wait_for_boot(lab, host, addresses[host.name])
 
     with ThreadPoolExecutor(WORKERS) as pool:
-        for _ in pool.map(start_host, hosts):
-            pass
+        list(pool.map(start_host, hosts))
 
     known_hosts = lab.folder / "known_hosts"
     write_atomically(known_hosts, keys.known_hosts(addresses, public_keys))
@@ -215,7 +211,7 @@ def labs_here() -> list[Lab]:
 
 
 def down(lab: Lab) -> None:
-    with _alone(lab):
+    with locked(_lock_name(lab)):
         hosts = containers(lab)
         _remove([lab.container(container.host) for container in hosts])
         if network.subnet_of(lab) is not None:
@@ -230,11 +226,10 @@ def down(lab: Lab) -> None:
 
 
 def find(lab: Lab, host: str) -> Container:
-    for container in containers(lab):
-        if container.host == host:
-            return container
-    host_names = ", ".join(container.host for container in containers(lab)) or "none"
-    raise LabError(f"lab {lab.name} has no host {host}; it has: {host_names}")
+    by_host = {container.host: container for container in containers(lab)}
+    if host not in by_host:
+        raise LabError(f"lab {lab.name} has no host {host}; it has: {', '.join(by_host) or 'none'}")
+    return by_host[host]
 
 
 def ssh_command(lab: Lab, host: str, user: str, command: Sequence[str]) -> list[str]:

@@ -27,10 +27,10 @@ def locked(name: str) -> Iterator[None]:
         yield
 
 
-def write_atomically(path: Path, text: str, mode: int = 0o644) -> None:
+def write_atomically(path: Path, text: str) -> None:
     """Replace a file in one step, so that readers never see a partial file."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
-    temporary.touch(mode)
+    temporary.touch(0o644)
     temporary.write_text(text)
     temporary.replace(path)

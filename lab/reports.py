@@ -17,7 +17,7 @@ UNSTEADY = "unsteady.txt"
 # Created at the first failure, because a pytest that is ended early writes no report.
 FAILED = "failed"
 # Repeating a failed test shows whether it always fails or was broken by a pause of the machine. Both count as failures.
-AGAIN = "--reruns 1 --reruns-delay 1"
+RERUN_OPTIONS = "--reruns 1 --reruns-delay 1"
 # The prefix of the only skip reason that is allowed when a scenario runs on real binaries.
 ONLY_SIMULATORS = "only simulators play this"
 # The first words of the traceback that Python's faulthandler prints for the crashed thread.
@@ -75,7 +75,7 @@ def variables(folder: Path, real: bool = False) -> Mapping[str, str]:
     With `real` daemons no test is repeated, because the first attempt has changed the cluster. PYTEST_ADDOPTS can set another number of repetitions.
     """
     user_options = os.environ.get("PYTEST_ADDOPTS", "")
-    options = " ".join(filter(None, (user_options, "-p lab.pytest_report", None if real or "--reruns" in user_options else AGAIN)))
+    options = " ".join(filter(None, (user_options, "-p lab.pytest_report", None if real or "--reruns" in user_options else RERUN_OPTIONS)))
     path = os.pathsep.join(filter(None, (str(ROOT), str(ROOT / "tests" / "support" / "counting"), os.environ.get("PYTHONPATH"))))
     return {FOLDER_VARIABLE: str(folder), "PYTEST_ADDOPTS": options, "PYTHONPATH": path}
 
@@ -156,9 +156,8 @@ def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
     return "\n".join(lines)
 
 
-def closing_line(outcomes: Iterable[Outcome], omitted: int = 0) -> str:
+def closing_line(outcomes: Sequence[Outcome], omitted: int = 0) -> str:
     """Return the summary line. `omitted`: number of stages left out on a slow machine. They count as skipped, so that the line shows that tests are missing."""
-    all_outcomes = list(outcomes)
-    omitted += sum(outcome.unfinished for outcome in all_outcomes)
-    total = sum((outcome.counts for outcome in all_outcomes if outcome.counts), Counts())
-    return f"{total.passed} passed, {sum(outcome.failures for outcome in all_outcomes)} failed, {total.skipped + omitted} skipped"
+    omitted += sum(outcome.unfinished for outcome in outcomes)
+    total = sum((outcome.counts for outcome in outcomes if outcome.counts), Counts())
+    return f"{total.passed} passed, {sum(outcome.failures for outcome in outcomes)} failed, {total.skipped + omitted} skipped"

@@ -31,7 +31,7 @@ DEADLINE = 2700
 # Seconds that must be left to start a long scenario, and a short one.
 LONG_NEEDS, NEEDS = 900, 600
 # Requirements of single scenarios besides Ansible and an engine. They are installed only for these scenarios.
-MORE = {"artifacts": (REGISTRY,), "airgap": (WHEELS,), "dynamic": (KAFKA,), "scale": (KAFKA,)}
+EXTRA_NEEDS = {"artifacts": (REGISTRY,), "airgap": (WHEELS,), "dynamic": (KAFKA,), "scale": (KAFKA,)}
 # Controller code that doesn't build on Ansible's classes, which have no type hints.
 TYPED = [
     "plugins/plugin_utils/bundle",
@@ -58,7 +58,7 @@ WITH_ANSIBLE = tuple(
 )
 WITHOUT_ANSIBLE = ("tests/unit", "tests/simulator", *(f"--ignore={path}" for path in WITH_ANSIBLE))
 # Unit tests mostly wait for processes, etcd and timers, so several can run at once.
-AT_A_TIME = ("-n", "4")
+IN_PARALLEL = ("-n", "4")
 # Don't set faulthandler_timeout: it reads the stacks of running threads, which sometimes crashes Python 3.11, and a contract test takes longer than
 # any useful limit.
 PYTEST = ("pytest", "-p", "no:cacheprovider", "--quiet", "--durations=5")
@@ -128,15 +128,11 @@ def _contract(context: Context) -> None:
     context.call(*rootless, *PYTEST, "tests/contract")
 
 
-def lab_of_scenario(scenario: str) -> Lab:
-    return Lab(f"molecule-{scenario}")
-
-
 def _molecule(scenario: str) -> Stage:
     def run(context: Context) -> None:
         context.call("molecule", "test", "--scenario-name", scenario)
 
-    needs = (VENV, ENGINE, *MORE.get(scenario, ()))
+    needs = (VENV, ENGINE, *EXTRA_NEEDS.get(scenario, ()))
     takes_long = scenario in (*MEASURING, *LONG, *ALWAYS)
     return Stage(
         f"{MOLECULE_PREFIX}{scenario}",
@@ -144,7 +140,7 @@ def _molecule(scenario: str) -> Stage:
         DEADLINE,
         needs,
         binaries=True,
-        lab=lab_of_scenario(scenario),
+        lab=Lab(f"molecule-{scenario}"),
         beside=scenario not in MEASURING,
         long=scenario in LONG,
         forbids_skips=True,
@@ -153,16 +149,13 @@ def _molecule(scenario: str) -> Stage:
     )
 
 
-def scenarios() -> list[str]:
-    return sorted(path.parent.name for path in MOLECULE.glob("*/molecule.yml"))
-
-
 def every_stage() -> list[Stage]:
+    scenarios = sorted(path.parent.name for path in MOLECULE.glob("*/molecule.yml"))
     return [
         Stage("lint", _lint, DEADLINE, tests=False, beside=True, first=True),
         # Their daemons must answer within a second, so they run at normal priority.
-        Stage("unit:python", _pytest(*AT_A_TIME, *WITHOUT_ANSIBLE), DEADLINE, (VENV, TOOL, KAFKA)),
-        Stage("unit:ansible", _pytest(*AT_A_TIME, *WITH_ANSIBLE), DEADLINE, (VENV, TOOL, KAFKA)),
+        Stage("unit:python", _pytest(*IN_PARALLEL, *WITHOUT_ANSIBLE), DEADLINE, (VENV, TOOL, KAFKA)),
+        Stage("unit:ansible", _pytest(*IN_PARALLEL, *WITH_ANSIBLE), DEADLINE, (VENV, TOOL, KAFKA)),
         Stage("sanity", sanity.check, DEADLINE, beside=True, first=True),
         # It takes half a minute, and another half to install a browser that no other stage needs.
         Stage("browser", _pytest("tests/browser"), 600, (VENV, BROWSER), on_request=True),
@@ -172,7 +165,7 @@ def every_stage() -> list[Stage]:
         # Only real data nodes use a real Kafka.
         Stage("contract", _contract, DEADLINE, (VENV, TOOL, KAFKA) if os.environ.get("HORAE_DB_BIN") else (VENV, TOOL), binaries=True),
         Stage("hosts", _pytest("tests/hosts"), DEADLINE, (VENV, ENGINE), lab=Lab("hosts-daemon"), beside=True, min_seconds_left=NEEDS),
-        *map(_molecule, scenarios()),
+        *map(_molecule, scenarios),
     ]
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import shutil
 import signal
-import sys
 import tempfile
 import threading
 import time
@@ -105,9 +104,6 @@ class Queue:
         # Maps each stage that was left out to the reason.
         self.omitted: dict[str, str] = {}
 
-    def __bool__(self) -> bool:
-        return bool(self._waiting)
-
     def take(self) -> Optional[stages.Stage]:
         """Return the next stage for which enough time is left, or None. Record the reason for each stage that is left out."""
         with self._taking:
@@ -178,9 +174,7 @@ def run(stage_names: Sequence[str], keep_going: bool, minutes: Optional[int] = N
     else:
         outcomes += [_run_unbuffered(stage, bin_folder, deadline) for stage in selection]
     finished_stages = {outcome.stage for outcome in outcomes}
-    announce(
-        "\n" + reports.table(outcomes, {**unable, **{stage.name: omitted.get(stage.name, "") for stage in selection if stage.name not in finished_stages}})
-    )
+    not_started = {stage.name: omitted.get(stage.name, "") for stage in selection if stage.name not in finished_stages}
+    announce("\n" + reports.table(outcomes, {**unable, **not_started}))
     announce(reports.closing_line(outcomes, len(omitted) + len(unable)))
-    sys.stdout.flush()
     return 1 if any(outcome.problem for outcome in outcomes) else 0

@@ -48,11 +48,8 @@ def _processes() -> dict[int, tuple[int, str]]:
 def descendants(root: int, processes: Mapping[int, tuple[int, str]]) -> dict[int, str]:
     """Map the pids of `root` and its descendants to their start times. A process group isn't enough, because Ansible's workers leave it."""
     family = {root: processes[root][1]} if root in processes else {}
-    grew = True
-    while grew:
-        children = {pid: start for pid, (parent, start) in processes.items() if parent in family and pid not in family}
+    while children := {pid: start for pid, (parent, start) in processes.items() if parent in family and pid not in family}:
         family.update(children)
-        grew = bool(children)
     return family
 
 
