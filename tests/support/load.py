@@ -10,7 +10,6 @@ import itertools
 import json
 import os
 import pathlib
-import threading
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -21,10 +20,9 @@ from tests.support import hangs
 from tests.support.cluster import Cluster, until
 from tests.support.keys import leader
 from tests.support.rows import read, spread
-from tests.support.traffic import Attempt, NoAnswer, Outage, Reader, Refused, get, outages, sql, too_long
+from tests.support.traffic import Attempt, Background, NoAnswer, Outage, Reader, Refused, get, outages, sql, too_long
 
 ROWS_PER_SECOND = 20.0
-READS_PER_SECOND = 5.0
 TABLES_EACH = 2
 # Seconds around a change of leader in which reads may fail: the old leader may have stopped routing before the change was seen, and the new one
 # must load its clusters.
@@ -56,30 +54,17 @@ class Written:
         return None
 
 
-class Writer:
+class Writer(Background):
     """Writes 20 rows a second to six tables, two on each data node, inside a `with` block."""
 
-    def __init__(self, cluster: Cluster, per_second: float = ROWS_PER_SECOND) -> None:
+    def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         # New tables, so that every row comes from this writer.
         self.tables = spread(cluster, "w%x_" % int(time.time() * 1000), TABLES_EACH)
         self._written = {table: Written() for tables in self.tables.values() for table in tables}
-        self._period = len(self._written) / per_second
+        self._period = len(self._written) / ROWS_PER_SECOND
         self._numbers = itertools.count(1)
-        self._stop = threading.Event()
-        self._threads: list[threading.Thread] = []
-
-    def __enter__(self) -> Writer:
-        self._stop = threading.Event()
-        self._threads = [threading.Thread(target=self._loop, args=item, daemon=True) for item in self._written.items()]
-        for thread in self._threads:
-            thread.start()
-        return self
-
-    def __exit__(self, *_exception: object) -> None:
-        self._stop.set()
-        for thread in self._threads:
-            thread.join(10)
+        super().__init__(*(partial(self._loop, table, written) for table, written in self._written.items()))
 
     @property
     def sent(self) -> int:
@@ -92,9 +77,7 @@ class Writer:
     def _loop(self, table: str, written: Written) -> None:
         # Each table has its own thread, because a write to a stopped node blocks until its timeout.
         nodes = itertools.cycle(self._cluster.nodes)
-        due = time.monotonic()
-        while not self._stop.wait(max(0.0, due - time.monotonic())):
-            due = max(due + self._period, time.monotonic())
+        for _ in self._every(self._period):
             self._write(table, written, next(self._numbers), next(nodes))
 
     def _write(self, table: str, written: Written, number: int, entry_node: str) -> None:
@@ -116,7 +99,7 @@ class Writer:
     def assert_kept(self, timeout: float = 20) -> int:
         """Check that every acknowledged row exists, and only rows that were sent. Return the number of acknowledged rows."""
         for table, written in self._written.items():
-            until(lambda table=table, written=written: self._problem(table, written), timeout)  # type: ignore[misc]
+            until(partial(self._problem, table, written), timeout)
         return self.acknowledged
 
     def _problem(self, table: str, written: Written) -> str | None:
@@ -153,26 +136,16 @@ def changes(samples: Sequence[tuple[float, str | None]]) -> list[Change]:
     ]
 
 
-class Leaders:
+class Leaders(Background):
     """Records the leader several times a second inside a `with` block."""
 
-    def __init__(self, cluster: Cluster, period: float = 0.2) -> None:
+    def __init__(self, cluster: Cluster) -> None:
+        super().__init__(self._loop)
         self._cluster = cluster
-        self._period = period
-        self._stop = threading.Event()
-        self._thread = threading.Thread(target=self._loop, daemon=True)
         self.samples: list[tuple[float, str | None]] = []
 
-    def __enter__(self) -> Leaders:
-        self._thread.start()
-        return self
-
-    def __exit__(self, *_exception: object) -> None:
-        self._stop.set()
-        self._thread.join(10)
-
     def _loop(self) -> None:
-        while not self._stop.wait(self._period):
+        while not self._stop.wait(0.2):
             self.samples.append((time.monotonic(), leader(self._cluster)))
 
 
@@ -311,7 +284,7 @@ class Load:
     def readers(self) -> Reader:
         """Return readers for one table of each node, read through another node."""
         targets = {owner: partial(read, self._cluster, owner, tables[0]) for owner, tables in self.writer.tables.items()}
-        return Reader(targets, READS_PER_SECOND)  # type: ignore[arg-type]
+        return Reader(targets)  # type: ignore[arg-type]
 
     @contextlib.contextmanager
     def phase(self, name: str) -> Iterator[Phase]:

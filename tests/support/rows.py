@@ -18,7 +18,7 @@ _TABLES_AT_MOST = 40
 
 def make(cluster: Cluster, table: str) -> str:
     # A new cluster accepts tables only some seconds after it serves all shards.
-    until(lambda: _missing(cluster.sql(next(iter(cluster.nodes))), table), 15)
+    until(lambda: _create(cluster.sql(next(iter(cluster.nodes))), table), 15)
     return table
 
 
@@ -82,7 +82,7 @@ class Rows:
         """Check that every acknowledged row can be read through every node."""
         for host in self._cluster.nodes:
             for table, written in self._acknowledged.items():
-                until(lambda host=host, table=table, written=written: self._missing(host, table, written), timeout)  # type: ignore[misc]
+                until(partial(self._missing, host, table, written), timeout)
 
     def _missing(self, host: str, table: str, written: set[int]) -> str | None:
         try:
@@ -102,7 +102,7 @@ def _owner(cluster: Cluster, entry_node: str, table: str) -> str:
     return next(host for host, address in cluster.nodes.items() if address == route["endpoint"]["addr"])
 
 
-def _missing(node: str, table: str) -> str | None:
+def _create(node: str, table: str) -> str | None:
     """Create the table. Return the error, or None if it exists now: HoraeDB refuses to create an existing table, even with IF NOT EXISTS."""
     try:
         sql(node, CREATE % table)

@@ -10,7 +10,11 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
+from typing import Self
 from urllib.parse import urlsplit
+
+READS_PER_SECOND = 5.0
 
 
 class Refused(Exception):
@@ -105,17 +109,15 @@ class Outage:
         return self.ended - self.began
 
 
-class Reader:
-    """Reads each target `per_second` times in its own thread inside a `with` block. `targets` maps names to functions that raise Refused."""
+class Background:
+    """Runs each of `loops` in its own thread inside a `with` block. A loop must end when `_stop` is set."""
 
-    def __init__(self, targets: dict[str, Callable[[], object]], per_second: float = 5.0) -> None:
-        self._period = 1.0 / per_second
+    def __init__(self, *loops: Callable[[], None]) -> None:
+        self._loops = loops
+
+    def __enter__(self) -> Self:
         self._stop = threading.Event()
-        self._lock = threading.Lock()
-        self.attempts: list[Attempt] = []
-        self._threads = [threading.Thread(target=self._loop, args=item, daemon=True) for item in targets.items()]
-
-    def __enter__(self) -> Reader:
+        self._threads = [threading.Thread(target=loop, daemon=True) for loop in self._loops]
         for thread in self._threads:
             thread.start()
         return self
@@ -125,10 +127,24 @@ class Reader:
         for thread in self._threads:
             thread.join(10)
 
-    def _loop(self, name: str, call: Callable[[], object]) -> None:
+    def _every(self, period: float) -> Iterator[None]:
+        """Yield every `period` seconds until the block ends. Missed turns are skipped."""
         due = time.monotonic()
         while not self._stop.wait(max(0.0, due - time.monotonic())):
-            due = max(due + self._period, time.monotonic())
+            due = max(due + period, time.monotonic())
+            yield
+
+
+class Reader(Background):
+    """Reads each target repeatedly inside a `with` block. `targets` maps names to functions that raise Refused."""
+
+    def __init__(self, targets: dict[str, Callable[[], object]]) -> None:
+        super().__init__(*(partial(self._loop, name, call) for name, call in targets.items()))
+        self._lock = threading.Lock()
+        self.attempts: list[Attempt] = []
+
+    def _loop(self, name: str, call: Callable[[], object]) -> None:
+        for _ in self._every(1 / READS_PER_SECOND):
             started = time.monotonic()
             try:
                 call()
@@ -160,23 +176,13 @@ def outages(attempts: Sequence[Attempt]) -> list[Outage]:
     return ended_outages if began is None else [*ended_outages, Outage(began, last)]
 
 
-class Samples:
-    """Calls a function repeatedly in a thread inside a `with` block."""
+class Samples(Background):
+    """Calls a function about 10 times a second inside a `with` block."""
 
-    def __init__(self, call: Callable[[], object], per_second: float = 10.0) -> None:
+    def __init__(self, call: Callable[[], object]) -> None:
+        super().__init__(self._loop)
         self._call = call
-        self._period = 1.0 / per_second
-        self._stop = threading.Event()
         self._taken: list[tuple[float, object]] = []
-        self._thread = threading.Thread(target=self._loop, daemon=True)
-
-    def __enter__(self) -> Samples:
-        self._thread.start()
-        return self
-
-    def __exit__(self, *_exception: object) -> None:
-        self._stop.set()
-        self._thread.join(10)
 
     def at(self, moment: float) -> object:
         """Return the last result before `moment` of the monotonic clock, or None if that call raised Refused."""
@@ -189,7 +195,7 @@ class Samples:
             except Refused:
                 answer = None
             self._taken.append((time.monotonic(), answer))
-            self._stop.wait(self._period)
+            self._stop.wait(0.1)
 
 
 # The interval of HoraeMeta's scheduler, which assigns shards to a data node.
