@@ -8,7 +8,7 @@ import json
 import pathlib
 import re
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
 import pytest
@@ -28,7 +28,6 @@ class Daemon:
     host: Host
     name: str
     port: int
-    options: dict[str, Any] = field(default_factory=dict)
     output: str = ""
     executions: int = 0
 
@@ -36,7 +35,7 @@ class Daemon:
     def root(self) -> str:
         return "/opt/" + self.name
 
-    def wanted(self, mode: str, **more: Any) -> dict[str, Any]:
+    def module_options(self, mode: str, **more: Any) -> dict[str, Any]:
         config = {"mode": mode, "port": self.port, "delay": more.pop("delay", 0), "password": more.pop("password", "not shown")}
         defaults: dict[str, Any] = {
             "name": self.name,
@@ -57,7 +56,7 @@ class Daemon:
             "space": 1 << 20,
             "log": "/var/log/tinyd/%s.log" % self.name,
         }
-        return dict(defaults, **dict(self.options, **more))
+        return dict(defaults, **more)
 
     def run(self, mode: str = "ok", *arguments: str, variables: dict[str, Any] | None = None, kill_at: Any = None, **more: Any) -> Any:
         """Run the module and return its result, or None if it failed or was killed. `output` has the reason."""
@@ -65,7 +64,7 @@ class Daemon:
             str(HERE / "converge.yml"),
             self.host.inventory,
             *arguments,
-            variables=dict({"tiny": self.wanted(mode, **more)}, **(variables or {})),
+            variables=dict({"tiny": self.module_options(mode, **more)}, **(variables or {})),
             kill_at=kill_at,
             environment={"ANSIBLE_CALLBACK_RESULT_FORMAT": "json"},
             timeout=200,
@@ -98,23 +97,23 @@ def tiny(host: Host) -> Daemon:
     return Daemon(host, "tiny%d" % number, 7000 + number)
 
 
-def untouched(host: Host) -> str:
+def host_state(host: Host) -> str:
     return host.shell(
         "find /opt /etc /var/lib /run/systemd/system -xdev | sort | sha256sum; systemctl list-units --no-legend --plain --type=service"
     )
 
 
 def test_a_fresh_host_is_deployed_and_a_second_run_changes_nothing(tiny: Daemon) -> None:
-    before = untouched(tiny.host)
+    before = host_state(tiny.host)
     predicted = tiny.run("ok", "--check", "--diff")
-    assert predicted["changed"] and untouched(tiny.host) == before
+    assert predicted["changed"] and host_state(tiny.host) == before
 
     first = tiny.run()
     assert (first["started"], first["version"], first["steps"]) == (True, "tinyd 1.0", predicted["steps"])
     assert tiny.executions == 1
     assert first["running"] == first["current"] == first["generation"]
     environment = tiny.host.shell("tr '\\0' '\\n' < /proc/%s/environ" % tiny.pid)
-    assert 'GREETING=say "hi" to $HOME \\o/' in environment, "systemd reads back what was meant"
+    assert 'GREETING=say "hi" to $HOME \\o/' in environment, "systemd must read the value unchanged"
     assert tiny.host.shell("stat -c '%%a %%U %%G' %s %s/current/tinyd.toml" % (tiny.root, tiny.root)) == "751 root root\n640 root tinyd"
     assert tiny.show("UnitFileState") == "enabled"
 
@@ -154,7 +153,7 @@ def test_manual_changes_are_found_and_reverted(tiny: Daemon) -> None:
         assert repaired and repaired["changed"] and tiny.executions, drift
     again = tiny.run(**options)
     assert tiny.executions == 0
-    assert again == dict(first, changed=False, started=False, steps=[], before=first["after"]), "as the module itself would have answered"
+    assert again == dict(first, changed=False, started=False, steps=[], before=first["after"]), "the result must be the same as the module's"
 
 
 def test_a_change_in_progress_is_not_reported_as_complete(tiny: Daemon) -> None:
@@ -164,9 +163,9 @@ def test_a_change_in_progress_is_not_reported_as_complete(tiny: Daemon) -> None:
     # Hold the lock until a module is running, and a moment longer.
     held = "until pgrep %s; do sleep 0.1; done; sleep 1" % MODULES
     tiny.host.shell("systemd-run --quiet --collect --unit=%s flock %s/.lock sh -c '%s'" % (holder, tiny.root, held))
-    _until(lambda: tiny.host.shell("flock --nonblock %s/.lock true || echo held" % tiny.root, check=False) == "held")
+    wait_until(lambda: tiny.host.shell("flock --nonblock %s/.lock true || echo held" % tiny.root, check=False) == "held")
     assert tiny.run()["changed"] is False and tiny.executions == 1
-    assert tiny.host.shell("systemctl is-active %s" % holder, check=False) == "inactive", "it was waited for"
+    assert tiny.host.shell("systemctl is-active %s" % holder, check=False) == "inactive", "the module must wait for the lock"
 
 
 def test_a_change_is_staged_and_takes_effect_with_state_restarted(tiny: Daemon) -> None:
@@ -175,8 +174,8 @@ def test_a_change_is_staged_and_takes_effect_with_state_restarted(tiny: Daemon) 
     staged = tiny.run(delay=0.2)
     assert (staged["changed"], staged["stale"], staged["running"], tiny.pid) == (True, True, first["generation"], pid)
     tiny.host.shell("kill -9 %s" % pid)
-    _until(lambda: tiny.pid not in ("0", pid))
-    assert tiny.run(delay=0.2)["running"] == first["generation"], "a crash before the roll brings back what was current"
+    wait_until(lambda: tiny.pid not in ("0", pid))
+    assert tiny.run(delay=0.2)["running"] == first["generation"], "a crash must not start the staged generation"
 
     rolled = tiny.run(delay=0.2, state="restarted", min_age=4)
     assert (rolled["restarted"], rolled["stale"], rolled["previous"]) == (True, False, first["generation"])
@@ -188,20 +187,20 @@ def test_a_change_is_staged_and_takes_effect_with_state_restarted(tiny: Daemon) 
     assert float(tiny.show("ExecMainStartTimestampMonotonic")) / 1e6 >= started + 4
 
 
-@pytest.mark.parametrize(("mode", "words", "patience"), [("crash", r"the process died ([3-9]|\d\d) times", 60), ("never", "connection refused", 4)])
-def test_a_failed_restart_is_rolled_back_without_leaking_secrets(tiny: Daemon, mode: str, words: str, patience: int) -> None:
+@pytest.mark.parametrize(("mode", "words", "ready_timeout"), [("crash", r"the process died ([3-9]|\d\d) times", 60), ("never", "connection refused", 4)])
+def test_a_failed_restart_is_rolled_back_without_leaking_secrets(tiny: Daemon, mode: str, words: str, ready_timeout: int) -> None:
     first = tiny.run(password="canary-one")
-    message = tiny.fail(mode, "-vvv", "--diff", state="restarted", password="canary-two", ready_timeout=patience)
+    message = tiny.fail(mode, "-vvv", "--diff", state="restarted", password="canary-two", ready_timeout=ready_timeout)
     assert "canary" not in tiny.output
     assert re.search(words, message) and "is in place again and ready" in message and '"rolled_back": true' in message
     assert ("boom: this can't work" in message) is (mode == "crash")
     assert "exit status 3" in message or mode == "never"
     assert tiny.host.shell("readlink %s/current" % tiny.root).endswith(first["generation"])
-    assert len(tiny.generations) == 2, "the failed one is kept"
+    assert len(tiny.generations) == 2, "the failed generation must be kept"
     assert tiny.run(password="canary-one")["changed"] is False
 
     assert "canary" not in tiny.output and "canary" not in message
-    assert "canary" in tiny.host.shell("cat /var/log/tinyd/%s.log" % tiny.name), "the daemon itself did say it"
+    assert "canary" in tiny.host.shell("cat /var/log/tinyd/%s.log" % tiny.name), "the daemon must have logged the secret"
     assert "canary" not in tiny.host.shell("journalctl --no-pager --all")
 
 
@@ -215,13 +214,13 @@ def test_a_first_start_that_fails_leaves_nothing_running(tiny: Daemon) -> None:
 def test_the_next_run_waits_for_the_module_of_a_killed_controller(tiny: Daemon) -> None:
     def while_it_waits_for_the_daemon(line: str) -> bool:
         if "TASK [Apply the desired state" in line:
-            _until(lambda: tiny.pid != "0")
+            wait_until(lambda: tiny.pid != "0")
         return "TASK [Apply the desired state" in line
 
     assert tiny.run(delay=15, ready_timeout=40, kill_at=while_it_waits_for_the_daemon) is None
     assert "PLAY RECAP" not in tiny.output
     at_work = "kill -0 $(cut -d' ' -f2 %s/.lock) && echo yes" % tiny.root
-    assert tiny.host.shell(at_work, check=False) == "yes", "it should go on without its controller"
+    assert tiny.host.shell(at_work, check=False) == "yes", "the module must continue without its controller"
     after = tiny.run(delay=15, ready_timeout=40)
     assert (after["changed"], after["running"], after["current"]) == (False, after["generation"], after["generation"])
 
@@ -239,7 +238,7 @@ END
 systemd-run --quiet --property=RuntimeMaxSec=60 --unit=killer-%s sh /run/killer"""
         % (moment % tiny.name, tiny.root, tiny.name)
     )
-    assert tiny.run() is None, "the module was to be killed"
+    assert tiny.run() is None, "the module wasn't killed"
     result = tiny.run()
     assert result["running"] == result["current"] == result["generation"]
     assert tiny.run()["changed"] is False
@@ -277,7 +276,7 @@ def test_a_full_disk_fails_the_run_and_leaves_no_partial_generation(tiny: Daemon
 
 def test_a_port_in_use_is_reported_with_its_process(tiny: Daemon) -> None:
     tiny.host.shell("systemd-run --quiet --unit=taker-%s python3 -m http.server %d" % (tiny.name, tiny.port))
-    _until(lambda: tiny.host.shell("ss -Hltn sport = :%d" % tiny.port) != "")
+    wait_until(lambda: tiny.host.shell("ss -Hltn sport = :%d" % tiny.port) != "")
     assert re.search(r"port %d is held by pid \d+ \(python3\): stop that process" % tiny.port, tiny.fail())
     assert tiny.host.shell("ls %s/generations" % tiny.root, check=False) == ""
     tiny.host.shell("systemctl stop taker-%s" % tiny.name)
@@ -307,32 +306,32 @@ def test_an_install_directory_mounted_noexec_gets_a_clear_error(tiny: Daemon) ->
 
 
 def test_a_wrong_checksum_fails_before_the_module_runs(tiny: Daemon) -> None:
-    before = untouched(tiny.host)
+    before = host_state(tiny.host)
     message = tiny.fail(binary={"name": "tinyd", "src": str(HERE / "tinyd"), "checksum": "sha256:" + "0" * 64})
     assert "binary.checksum is sha256:000" in message and hashlib.sha256((HERE / "tinyd").read_bytes()).hexdigest() in message
-    assert tiny.executions == 0 and untouched(tiny.host) == before
+    assert tiny.executions == 0 and host_state(tiny.host) == before
 
 
 def test_a_binary_url_is_fetched_only_if_the_host_lacks_it(tiny: Daemon) -> None:
     sha256 = hashlib.sha256((HERE / "tinyd").read_bytes()).hexdigest()
     binary = {"name": "tinyd", "src": (HERE / "tinyd").as_uri(), "checksum": "sha256:" + sha256}
     assert tiny.run(binary=binary)["started"] and tiny.executions == 1
-    assert tiny.run(binary=dict(binary, src="http://127.0.0.1:1/gone"))["changed"] is False, "what the host has is not fetched"
+    assert tiny.run(binary=dict(binary, src="http://127.0.0.1:1/gone"))["changed"] is False, "an installed binary must not be fetched again"
 
 
 def test_a_sudo_user_needs_become_and_the_correct_password(tiny: Daemon) -> None:
-    before = untouched(tiny.host)
+    before = host_state(tiny.host)
     sudo_variables = {"ansible_user": "ops-password", "ansible_become": True}
     assert "password" in tiny.fail(variables=dict(sudo_variables, ansible_become_password="wrong")).lower().replace("ops-password", "")
-    assert untouched(tiny.host) == before
+    assert host_state(tiny.host) == before
     assert "set become to true" in tiny.fail(variables={"ansible_user": "ops-password"})
     result = tiny.run(variables=dict(sudo_variables, ansible_become_password="lab-password"))
     assert result["started"] and tiny.executions == 1
-    assert tiny.host.shell("ls -A ~ops-password/.ansible/tmp") == "", "what was sent is removed again"
+    assert tiny.host.shell("ls -A ~ops-password/.ansible/tmp") == "", "uploaded files must be removed"
 
 
 def test_a_packaged_program_is_deployed_and_its_configuration_is_checked(tiny: Daemon) -> None:
-    def wanted(config: str, **more: Any) -> dict[str, Any]:
+    def haproxy_options(config: str, **more: Any) -> dict[str, Any]:
         unit = "[Service]\nType=notify\nEnvironment=HORAE_GENERATION=@generation@\nExecStart=/usr/sbin/haproxy -Ws -f @dir@/haproxy.cfg\n"
         return dict(
             binary=None,
@@ -346,11 +345,11 @@ def test_a_packaged_program_is_deployed_and_its_configuration_is_checked(tiny: D
         )
 
     config = "defaults\n timeout client 1s\n timeout server 1s\n timeout connect 1s\nlisten x\n mode tcp\n bind 127.0.0.1:%d\n" % tiny.port
-    first = tiny.run(**wanted(config))
+    first = tiny.run(**haproxy_options(config))
     assert first and first["started"] and tiny.executions == 1, tiny.output
-    assert "unknown keyword 'nonsense'" in tiny.fail(**wanted(config + " nonsense\n"))
-    assert tiny.run(**wanted(config))["changed"] is False
-    assert tiny.run(**wanted(config + " maxconn 100\n", state="restarted"))["restarted"]
+    assert "unknown keyword 'nonsense'" in tiny.fail(**haproxy_options(config + " nonsense\n"))
+    assert tiny.run(**haproxy_options(config))["changed"] is False
+    assert tiny.run(**haproxy_options(config + " maxconn 100\n", state="restarted"))["restarted"]
 
 
 def test_stopping_and_removing_are_idempotent_and_removal_cleans_up(tiny: Daemon) -> None:
@@ -366,7 +365,7 @@ def test_stopping_and_removing_are_idempotent_and_removal_cleans_up(tiny: Daemon
     assert tiny.show("LoadState") == "not-found"
 
 
-def _until(condition: Any, seconds: float = 15) -> None:
+def wait_until(condition: Any, seconds: float = 15) -> None:
     deadline = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < deadline

@@ -69,14 +69,15 @@ class Broker(socketserver.ThreadingTCPServer):
         self.server_close()
 
 
-class _Handler(socketserver.BaseRequestHandler):
+class _Handler(socketserver.StreamRequestHandler):
     server: Broker
 
     def handle(self) -> None:
+        # struct.error: the client has closed the connection.
         with contextlib.suppress(OSError, struct.error):
             while True:
-                (length,) = struct.unpack(">i", self._take(4))
-                request = self._take(length)
+                (length,) = struct.unpack(">i", self.rfile.read(4))
+                request = self.rfile.read(length)
                 api, version, correlation = struct.unpack(">hhi", request[:8])
                 if self.server.raw is not None:
                     self.request.sendall(self.server.raw)
@@ -86,15 +87,6 @@ class _Handler(socketserver.BaseRequestHandler):
                     return
                 answer = struct.pack(">i", correlation) + (self.server.metadata_answer() if api == 3 else self.server.versions_answer())
                 self.request.sendall(struct.pack(">i", len(answer)) + answer)
-
-    def _take(self, count: int) -> bytes:
-        data = b""
-        while len(data) < count:
-            data += self.request.recv(count - len(data)) or self._gone()
-        return data
-
-    def _gone(self) -> bytes:
-        raise ConnectionResetError
 
 
 def _java(memory: int) -> list[str]:

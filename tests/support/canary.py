@@ -54,7 +54,7 @@ def leaks_in_etcd(address: str) -> list[str]:
     everything = base64.b64encode(b"\0").decode()
     answer: Any = post("http://%s:2379/v3/kv/range" % address, {"key": everything, "range_end": everything})
     pairs = [{part: base64.b64decode(pair.get(part, "")).decode(errors="replace") for part in ("key", "value")} for pair in answer["kvs"]]
-    assert any("/ansible/horaedb.cluster/" in pair["key"] for pair in pairs), "the collection has left nothing in there, so this proves nothing"
+    assert any("/ansible/horaedb.cluster/" in pair["key"] for pair in pairs), "etcd has no keys of the collection, so this proves nothing"
     return [leak for pair in pairs for leak in leaks("etcd", json.dumps(pair))]
 
 

@@ -20,7 +20,7 @@ MOMENTS = (0.0, 0.5, 1.5)
 LONG_TASKS = ("desired state]", ": Restart the member]", ": Restart the data node]", "test it and release the lock")
 LOCKS = "Validate the cluster]"
 # These tasks contact no host, so a kill there has the same effect as one at the start of the next task.
-CONTROLLERS_OWN = (
+CONTROLLER_TASKS = (
     "Validating arguments",
     "Use the groups",
     "Begin with the next host",
@@ -39,7 +39,7 @@ MODULES = "--uid root --exact --full /usr/bin/python3"
 # Seconds. Slightly more than operation_timeout, 120 s, the longest time that a module waits.
 LONGEST_WAIT = 130
 # More tasks than any run has, to end a loop that makes no progress.
-TASKS_AT_MOST = 80
+MAX_TASKS = 80
 
 MEMBER_DAEMONS = ("horaemeta",)
 NODE_DAEMONS = ("horaedb-meta-proxy", "horaedb")
@@ -93,7 +93,7 @@ class Sequences:
 
 def contacts_a_host(line: str) -> bool:
     """Return True if this output line announces a task at which a run can be killed."""
-    return line.startswith("TASK [") and not any(name in line for name in CONTROLLERS_OWN)
+    return line.startswith("TASK [") and not any(name in line for name in CONTROLLER_TASKS)
 
 
 def at_task(number: int, play: str = "") -> Callable[[str], bool]:
@@ -120,7 +120,7 @@ def at_every_task(start: Start, play: str = "") -> Iterator[str]:
     Processes that it has started on the hosts continue. Stops after a run that reached the end of the play or of the
     playbook. Yields where each of the other runs was killed.
     """
-    for number in range(1, TASKS_AT_MOST):
+    for number in range(1, MAX_TASKS):
         for moment in MOMENTS:
             run = start(at_task(number, play), moment)
             if run.rc == 0:
@@ -131,12 +131,12 @@ def at_every_task(start: Start, play: str = "") -> Iterator[str]:
                 return
             if not any(name in last for name in LONG_TASKS):
                 break
-    raise AssertionError("%d runs, and there is still something to do" % TASKS_AT_MOST)
+    raise AssertionError("%d runs, and there is still something to do" % MAX_TASKS)
 
 
-def at_some_tasks(start: Start, numbers: Sequence[int], seed: int = SEED) -> Iterator[str]:
+def at_some_tasks(start: Start, numbers: Sequence[int]) -> Iterator[str]:
     """Start a run for each of these tasks and kill it there. Stops early if a run has fewer tasks and completes."""
-    rng = random.Random(seed)
+    rng = random.Random(SEED)
     for number in numbers:
         moment = rng.choice(MOMENTS)
         run = start(at_task(number), moment)
@@ -151,17 +151,17 @@ def killed_at(run: Run) -> str:
     return run.output.splitlines()[-1].rstrip("*").rstrip()
 
 
-def select_tasks(output: str, default: int, environment: Mapping[str, str] = os.environ, seed: int = SEED) -> list[int]:
+def select_tasks(output: str, default: int, environment: Mapping[str, str] = os.environ) -> list[int]:
     """Select the numbers of the tasks at which to kill, from the output of a complete run. The selection is the same each time."""
     count = environment.get(VARIABLE) or str(default)
     if count == "all":
         # The output may come from check mode, which has fewer tasks. at_some_tasks stops when there are no more.
-        return list(range(1, TASKS_AT_MOST + 1))
+        return list(range(1, MAX_TASKS + 1))
     tasks = [line for line in output.splitlines() if contacts_a_host(line)]
     # A run that is killed before it has the lock leaves neither a lock nor a journal entry.
     first = next((number for number, task in enumerate(tasks, 2) if LOCKS in task), 1)
     numbers = range(first, len(tasks) + 1)
-    return sorted(random.Random("%d %d" % (seed, len(tasks))).sample(numbers, min(int(count), len(numbers))))
+    return sorted(random.Random("%d %d" % (SEED, len(tasks))).sample(numbers, min(int(count), len(numbers))))
 
 
 def daemons(
@@ -179,10 +179,10 @@ def leftovers(on: Callable[[str], Any], places: Sequence[tuple[str, str]]) -> li
         running = process(on(host), name).generation
         # A module that is still running holds the lock and has temporary files that begin with a dot.
         command = "find %s -name '.*' ! -name .lock -o -name staged; flock --nonblock %s/.lock true || echo locked"
-        leftovers = on(host).run(command % (root, root))
+        search = on(host).run(command % (root, root))
         unit = on(host).file("/etc/systemd/system/%s.service" % name).content_string
         current = on(host).file(root + "/current").linked_to
-        problems += ["%s: %s" % (host, line) for line in leftovers.stdout.splitlines()]
+        problems += ["%s: %s" % (host, line) for line in search.stdout.splitlines()]
         if "Environment=HORAE_GENERATION=%s\n" % running not in unit or not current.endswith("/" + running):
             problems.append("%s: %s runs %s, current is %s, and the unit contains:\n%s" % (host, name, running, current, unit))
     return problems + [problem for problem in (still_at_work(on, host) for host in dict(places)) if problem]

@@ -68,17 +68,11 @@ class Machines:
     @contextlib.contextmanager
     def cut_off(self, host: str) -> Iterator[None]:
         """Drop all packets of the host: requests get neither an answer nor an error."""
-        self.cut(host)
+        network.cut(self._containers[host])
         try:
             yield
         finally:
-            self.heal(host)
-
-    def cut(self, host: str) -> None:
-        network.cut(self._containers[host])
-
-    def heal(self, host: str) -> None:
-        network.heal(self._containers[host])
+            network.heal(self._containers[host])
 
     @contextlib.contextmanager
     def without_power(self, host: str) -> Iterator[None]:
@@ -118,7 +112,7 @@ class Machines:
     def reset(self, host: str, *units: str) -> None:
         """Undo everything that a failed test may have done to the host: start it, restore its network, and run its units without drop-ins."""
         engine.docker("start", self._containers[host])
-        self.heal(host)
+        network.heal(self._containers[host])
         self.wait_for_boot(host)
         # A process stopped with SIGSTOP reacts to no other signal.
         commands = ["rm -rf %s; systemctl kill --signal=CONT %s || :" % (_DROP_IN % unit, unit) for unit in units]

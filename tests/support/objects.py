@@ -36,7 +36,7 @@ class Objects:
         self._settings = {"region_name": REGION, "endpoint_url": self.url, "config": config}
         # moto's state belongs to the process, so it would include users and buckets of another server.
         self._control("reset", b"")
-        self._count(10**6)
+        self._skip_authentication(10**6)
         first: dict[str, Any] = {"aws_access_key_id": "first", "aws_secret_access_key": "first", **self._settings}
         self._iam = boto3.client("iam", **first)
         self._admin = self.user("admin", "*")
@@ -44,9 +44,9 @@ class Objects:
             "s3", aws_access_key_id=self._admin.key_id, aws_secret_access_key=self._admin.key_secret, **self._settings
         )
 
-    def _count(self, unchecked: int) -> None:
+    def _skip_authentication(self, requests: int) -> None:
         """Accept this number of requests without checking them. moto counts them."""
-        self._control("reset-auth", b"%d" % unchecked)
+        self._control("reset-auth", b"%d" % requests)
 
     def _control(self, action: str, body: bytes) -> None:
         request = urllib.request.Request("%s/moto-api/%s" % (self.url, action), body, {"Content-Type": "text/plain"})
@@ -54,12 +54,12 @@ class Objects:
 
     def user(self, name: str, *actions: str) -> Keys:
         """Create a user with these permissions on everything."""
-        self._count(10**6)
+        self._skip_authentication(10**6)
         statement = {"Effect": "Allow", "Action": list(actions), "Resource": "*"}
         self._iam.create_user(UserName=name)
         self._iam.put_user_policy(UserName=name, PolicyName="p", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
         key = self._iam.create_access_key(UserName=name)["AccessKey"]
-        self._count(0)
+        self._skip_authentication(0)
         return Keys(key["AccessKeyId"], key["SecretAccessKey"])
 
     def bucket(self, name: str) -> None:
@@ -86,8 +86,8 @@ class Objects:
 
 
 @contextlib.contextmanager
-def objects(address: str = "127.0.0.1", port: int = 0) -> Iterator[Objects]:
-    server = ThreadedMotoServer(ip_address=address, port=port, verbose=False)
+def objects(address: str = "127.0.0.1") -> Iterator[Objects]:
+    server = ThreadedMotoServer(ip_address=address, port=0, verbose=False)
     server.start()
     try:
         yield Objects(server, address)

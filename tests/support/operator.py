@@ -77,7 +77,7 @@ class Operator:
     def refused(self, name: str, *arguments: str, expect: tuple[str, ...] = (), **more: Any) -> Run:
         """Run a playbook that must fail. One line of the output must contain all these words, and there must be no traceback."""
         run = self.run(name, *arguments, **more)
-        assert run.rc != 0, "what can't be done was taken for done:\n" + run.output
+        assert run.rc != 0, "the playbook succeeded, but it had to fail:\n" + run.output
         assert "Traceback" not in run.output, run.output
         assert any(all(word in line for word in expect) for line in run.output.splitlines()), "no line contains %s:\n%s" % (expect, run.output)
         return run

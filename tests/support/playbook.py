@@ -10,6 +10,7 @@ import re
 import signal
 import subprocess
 import tempfile
+import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
@@ -90,8 +91,6 @@ def run(
 
 class _Watchdog:
     def __init__(self, process: subprocess.Popen[str], timeout: float) -> None:
-        import threading
-
         self._process = process
         self._timer = threading.Timer(timeout, self._expire)
         self.expired = False
