@@ -45,19 +45,19 @@ def test_modules_in_an_archive_are_compiled_once(tmp_path: pathlib.Path) -> None
     folder.mkdir()
     code = "import sys; sys.path[:0] = sys.argv[1:3]; import host_bytecode; host_bytecode.keep(sys.argv[3]); import sent; print(sent.WORD)"
 
-    def said(word: str) -> str:
+    def import_and_print(word: str) -> str:
         archive = tmp_path / "sent.zip"
         with zipfile.ZipFile(archive, "w") as stream:
             stream.writestr("sent.py", "WORD = %r\n" % word)
         command = [sys.executable, "-c", code, str(archive), str(pathlib.Path(host_bytecode.__file__).parent), str(folder)]
         return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
 
-    assert [said("one"), said("two")] == ["one", "two"]
+    assert [import_and_print("one"), import_and_print("two")] == ["one", "two"]
     cache_files = sorted(folder.iterdir())
     assert len(cache_files) == 2
     cache_files[0].write_bytes(marshal.dumps(compile("WORD = 'kept'", "sent.py", "exec")))
     cache_files[1].write_bytes(b"")
-    assert sorted([said("one"), said("two")]) in (["kept", "two"], ["kept", "one"])
+    assert sorted([import_and_print("one"), import_and_print("two")]) in (["kept", "two"], ["kept", "one"])
 
 
 @pytest.mark.parametrize("cgroups", [1, 2])
@@ -65,11 +65,7 @@ def test_systemd_gets_its_flags_without_privileged_mode(cgroups: int) -> None:
     flags = engine.systemd_flags(cgroups)
     assert "--privileged" not in flags
     assert {"--tmpfs=/run", "--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw"} <= set(flags)
-
-
-def test_the_legacy_boot_flag_is_set_only_on_cgroup_v1() -> None:
-    legacy = [any("LEGACY_FORCE" in flag for flag in engine.systemd_flags(version)) for version in (1, 2)]
-    assert legacy == [True, False]
+    assert any("LEGACY_FORCE" in flag for flag in flags) is (cgroups == 1)
 
 
 ROUTES = """\
@@ -93,15 +89,15 @@ def test_used_addresses_are_not_assigned_again() -> None:
     assert "192.0.2.255" not in model.free_addresses(subnet, set())
 
 
-def rendered(folder: pathlib.Path) -> dict[str, dict[str, dict[str, object]]]:
+def inventory_variables(private_users: bool = True) -> dict[str, object]:
     lab_hosts = [Host("meta1", ("horaemeta",)), Host("both1", ("horaemeta", "horaedb")), Host("other1", ())]
     addresses = {"meta1": "192.0.2.11", "both1": "192.0.2.12", "other1": "192.0.2.13"}
-    content: dict[str, dict[str, dict[str, object]]] = yaml.safe_load(inventory.render(lab_hosts, addresses, folder / "key", folder / "known_hosts"))
-    return content
+    folder = pathlib.Path("/a b/lab")
+    return yaml.safe_load(inventory.render(lab_hosts, addresses, folder / "key", folder / "known_hosts", private_users))["all"]["vars"]
 
 
 def test_the_inventory_checks_host_keys_strictly_and_uses_the_labs_key() -> None:
-    variables = rendered(pathlib.Path("/a b/lab"))["all"]["vars"]
+    variables = inventory_variables()
     options = shlex.split(str(variables["ansible_ssh_common_args"]))
     assert "StrictHostKeyChecking=yes" in options
     assert "UserKnownHostsFile=/a b/lab/known_hosts" in options
@@ -110,9 +106,8 @@ def test_the_inventory_checks_host_keys_strictly_and_uses_the_labs_key() -> None
 
 def test_private_users_is_disabled_only_without_user_namespaces() -> None:
     """Otherwise no daemon starts on such a machine, or all other machines test incomplete units."""
-    folder = pathlib.Path("/lab")
-    variable_sets = [yaml.safe_load(inventory.render([Host("db1", ())], {"db1": "192.0.2.21"}, folder, folder, able))["all"]["vars"] for able in (True, False)]
-    assert [variables.get("horaedb_private_users") for variables in variable_sets] == [None, False]
+    assert "horaedb_private_users" not in inventory_variables(private_users=True)
+    assert inventory_variables(private_users=False)["horaedb_private_users"] is False
 
 
 def test_many_hosts_raise_the_inotify_limit(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -56,8 +56,8 @@ deb http://vendor.example.com/apt stable main
 """
 
 
-def lines(name: str, text: str, wanted: str = "bookworm") -> list[str]:
-    return [source.line() for source in apt.for_distro(apt.parse(name, text), "bookworm", wanted)]
+def lines(name: str, text: str, release: str = "bookworm") -> list[str]:
+    return [source.line() for source in apt.for_distro(apt.parse(name, text), "bookworm", release)]
 
 
 def test_only_deb822_sources_of_the_release_are_used() -> None:
@@ -70,17 +70,11 @@ def test_only_deb822_sources_of_the_release_are_used() -> None:
     ]
 
 
-def test_only_one_line_sources_of_the_release_are_used() -> None:
-    assert lines("sources.list", ONE_LINE) == [
-        "deb http://mirror.example.com/debian bookworm main",
-        "deb [arch=amd64 trusted=yes] http://mirror.example.com/debian bookworm-updates main",
-    ]
-
-
-def test_the_same_mirror_is_used_for_another_release() -> None:
-    assert lines("sources.list", ONE_LINE, "trixie") == [
-        "deb http://mirror.example.com/debian trixie main",
-        "deb [arch=amd64 trusted=yes] http://mirror.example.com/debian trixie-updates main",
+@pytest.mark.parametrize("release", ["bookworm", "trixie"])
+def test_one_line_sources_of_this_release_are_used_for_any_release(release: str) -> None:
+    assert lines("sources.list", ONE_LINE, release) == [
+        f"deb http://mirror.example.com/debian {release} main",
+        f"deb [arch=amd64 trusted=yes] http://mirror.example.com/debian {release}-updates main",
     ]
 
 

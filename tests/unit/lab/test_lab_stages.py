@@ -10,6 +10,7 @@ import signal
 import sys
 import threading
 import time
+from collections.abc import Callable, Sequence
 
 import pytest
 
@@ -35,6 +36,7 @@ from lab.paths import ROOT
 from lab.stages import Stage
 
 REPORT = '<testsuite><testcase name="a"/></testsuite>'
+RunStages = Callable[..., tuple[int, list[str]]]
 
 
 def passes(context: Context) -> None:
@@ -51,13 +53,19 @@ def runs_nothing(_context: Context) -> None:
 
 
 @pytest.fixture
-def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.MonkeyPatch:
-    """Patch the runner so that it installs no environment and writes nothing into the checkout."""
+def run_stages(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: pathlib.Path) -> RunStages:
+    """Return a function that runs stages and returns the exit code and the output lines. It installs no environment and writes its reports to `tmp_path`."""
     monkeypatch.setattr(environment, "ensure", lambda *_: pathlib.Path(sys.executable).parent)
     monkeypatch.setattr(testing, "REPORTS", tmp_path)
+    monkeypatch.setattr(priority, "SESSIONS", tmp_path / "sched_autogroup_enabled")
     monkeypatch.setattr("signal.signal", lambda *_: None)
     monkeypatch.delenv(testing.DEADLINE_VARIABLE, raising=False)
-    return monkeypatch
+
+    def run(*all_stages: Stage, names: Sequence[str] = (), keep_going: bool = False) -> tuple[int, list[str]]:
+        monkeypatch.setattr(stages, "every_stage", lambda: list(all_stages))
+        return testing.run(names, keep_going), capsys.readouterr().out.splitlines()
+
+    return run
 
 
 @pytest.mark.parametrize(
@@ -69,74 +77,63 @@ def bench(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> pytest.Mon
         (runs_nothing, False, 1, ["FAILED: not one test ran", "not run"], "0 passed, 1 failed, 0 skipped"),
     ],
 )
-def test_the_exit_code_and_summary_reflect_the_stages(
-    bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], first: object, keep_going: bool, code: int, rows: list[str], closing: str
-) -> None:
-    bench.setattr(stages, "every_stage", lambda: [Stage("one", first, 9), Stage("two", passes, 9)])  # type: ignore[arg-type]
-    assert testing.run([], keep_going) == code
-    lines = capsys.readouterr().out.splitlines()
+def test_the_exit_code_and_summary_reflect_the_stages(run_stages: RunStages, first, keep_going: bool, code: int, rows: list[str], closing: str) -> None:
+    exit_code, lines = run_stages(Stage("one", first, 9), Stage("two", passes, 9), keep_going=keep_going)
+    assert exit_code == code
     assert [line.endswith(row) for line, row in zip(lines[-3:-1], rows)] == [True, True]
     assert lines[-1] == closing
 
 
-def test_measuring_stages_run_one_at_a_time_beside_a_low_priority_stage(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_measuring_stages_run_one_at_a_time_beside_a_low_priority_stage(run_stages: RunStages) -> None:
     """Running every stage in sequence took an hour. The outputs of parallel stages must not be mixed."""
-    barrier, at_work, niceness = threading.Barrier(2, timeout=20), [], "import os; print('niceness', os.nice(0))"
+    barrier, measuring, niceness = threading.Barrier(2, timeout=20), [], "import os; print('niceness', os.nice(0))"
 
     def measures(context: Context) -> None:
         passes(context)
-        assert at_work == []
-        at_work.append("measures")
+        assert measuring == []
+        measuring.append("measures")
         barrier.wait()
         context.call(sys.executable, "-c", niceness)
-        at_work.remove("measures")
+        measuring.remove("measures")
 
     def beside(context: Context) -> None:
         passes(context)
         barrier.wait()
         context.call(sys.executable, "-c", niceness)
 
-    chosen = [Stage("a", beside, 30, beside=True), Stage("one", measures, 30), Stage("b", beside, 30, beside=True), Stage("two", measures, 30)]
-    bench.setattr(stages, "every_stage", lambda: chosen)
-    assert testing.run([], False) == 0
-    output = capsys.readouterr().out
-    base_niceness = os.nice(0)
-    for stage, expected in (("a", base_niceness + priority.NICENESS), ("b", base_niceness + priority.NICENESS), ("one", base_niceness), ("two", base_niceness)):
-        piece = output.split("\n=== %s\n" % stage)[1]
-        niceness, end = piece.splitlines()[1:3]
-        assert niceness == "niceness %d" % min(19, expected) and end.startswith("=== %s: ok (" % stage), output
-    assert output.splitlines()[-1] == "4 passed, 0 failed, 0 skipped"
+    code, lines = run_stages(Stage("a", beside, 30, beside=True), Stage("one", measures, 30), Stage("b", beside, 30, beside=True), Stage("two", measures, 30))
+    assert (code, lines[-1]) == (0, "4 passed, 0 failed, 0 skipped")
+    for stage, increment in (("a", priority.NICENESS), ("b", priority.NICENESS), ("one", 0), ("two", 0)):
+        _command, output, end = lines[lines.index("=== " + stage) + 1 :][:3]
+        assert output == "niceness %d" % min(19, os.nice(0) + increment) and end.startswith("=== %s: ok (" % stage), lines
 
 
-def test_a_stage_without_enough_time_left_is_skipped_and_reported(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_stage_without_enough_time_left_is_skipped_and_reported(run_stages: RunStages, monkeypatch: pytest.MonkeyPatch) -> None:
     """A slow machine must not fail for being slow. Mandatory stages and stages requested by name always run."""
-    bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
+    monkeypatch.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 60))
     chosen = [Stage("always", passes, 90), Stage("fits", passes, 30, beside=True, min_seconds_left=50), Stage("long", passes, 30, beside=True, min_seconds_left=120)]
-    bench.setattr(stages, "every_stage", lambda: chosen)
-    assert testing.run([], False) == 0
-    lines = capsys.readouterr().out.splitlines()
-    assert lines[-1] == "2 passed, 0 failed, 1 skipped"
+    code, lines = run_stages(*chosen)
+    assert (code, lines[-1]) == (0, "2 passed, 0 failed, 1 skipped")
     [left_out] = [line for line in lines if "not run" in line]
     assert left_out.startswith("long ") and left_out.endswith("python3 -m lab test long")
-    assert testing.run(["fits", "long"], False) == 0
-    assert capsys.readouterr().out.splitlines()[-1] == "2 passed, 0 failed, 0 skipped"
+    code, lines = run_stages(*chosen, names=["fits", "long"])
+    assert (code, lines[-1]) == (0, "2 passed, 0 failed, 0 skipped")
 
 
 @pytest.mark.parametrize(
     ("named", "limit", "has_failure", "skipped"), [([], 30, False, 1), ([], 30, True, 0), ([], 0, False, 0), (["slow"], 30, False, 0)]
 )
 def test_an_unfinished_stage_is_skipped_unless_it_is_at_fault(
-    bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], named: list[str], limit: int, has_failure: bool, skipped: int
+    run_stages: RunStages, monkeypatch: pytest.MonkeyPatch, named: list[str], limit: int, has_failure: bool, skipped: int
 ) -> None:
     def slow(context: Context) -> None:
         if has_failure:
             (context.reports / reports.FAILED).touch()
         raise watched.OutOfTime("timeout")
 
-    bench.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 20))
-    bench.setattr(stages, "every_stage", lambda: [Stage("slow", slow, limit)])
-    assert testing.run(named, False) == 1 - skipped
-    assert capsys.readouterr().out.splitlines()[-1] == f"0 passed, {1 - skipped} failed, {skipped} skipped"
+    monkeypatch.setenv(testing.DEADLINE_VARIABLE, str(time.time() + 20))
+    code, lines = run_stages(Stage("slow", slow, limit), names=named)
+    assert (code, lines[-1]) == (1 - skipped, f"0 passed, {1 - skipped} failed, {skipped} skipped")
 
 
 def test_each_stage_is_in_one_suite() -> None:
@@ -145,17 +142,15 @@ def test_each_stage_is_in_one_suite() -> None:
 
 
 def test_a_stage_that_this_checkout_cannot_run_is_skipped_with_its_reason(
-    bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: pathlib.Path
+    run_stages: RunStages, monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path
 ) -> None:
     """The releases scenario needs git history that a clone may not have."""
-    bench.setattr(releases, "ROOT", tmp_path)
+    monkeypatch.setattr(releases, "ROOT", tmp_path)
     reason = releases.missing()
     assert reason
-    bench.setattr(stages, "every_stage", lambda: [Stage("one", passes, 9), Stage("releases", fails, 9, unable=reason)])
-    assert testing.run([], False) == 0
-    lines = capsys.readouterr().out.splitlines()
+    code, lines = run_stages(Stage("one", passes, 9), Stage("releases", fails, 9, unable=reason))
+    assert (code, lines[-1]) == (0, "1 passed, 0 failed, 1 skipped")
     assert [line.endswith(reason) for line in lines if line.startswith("releases ")] == [True]
-    assert lines[-1] == "1 passed, 0 failed, 1 skipped"
 
 
 @pytest.mark.parametrize("shared", ["1", "0", None])
@@ -171,37 +166,36 @@ def test_autogroup_scheduling_is_disabled_and_then_restored(monkeypatch: pytest.
     assert setting.exists() == bool(shared) and (not shared or setting.read_text().strip() == shared)
 
 
-def test_a_failed_stage_keeps_waiting_stages_from_starting(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_failed_stage_keeps_waiting_stages_from_starting(run_stages: RunStages, monkeypatch: pytest.MonkeyPatch) -> None:
     barrier, ended = threading.Barrier(2, timeout=20), threading.Event()
 
     def fails_first(context: Context) -> None:
         barrier.wait()
         fails(context)
 
-    def goes_on(context: Context) -> None:
+    def keeps_running(context: Context) -> None:
         passes(context)
         barrier.wait()
         assert ended.wait(20)
 
-    def shown(text: str) -> None:
+    def announce(text: str) -> None:
         print(text)
         if "=== a: FAILED" in text:
             # The other lane must still be busy when this lane looks for its next stage.
             threading.Timer(0.5, ended.set).start()
 
-    bench.setattr(testing, "announce", shown)
-    chosen = [Stage("a", fails_first, 30), Stage("b", goes_on, 30, beside=True), Stage("c", passes, 30, beside=True), Stage("d", passes, 30)]
-    bench.setattr(stages, "every_stage", lambda: chosen)
-    assert testing.run([], False) == 1
-    assert [line.split()[0] for line in capsys.readouterr().out.splitlines() if line.endswith("not run")] == ["c", "d"]
+    monkeypatch.setattr(testing, "announce", announce)
+    chosen = [Stage("a", fails_first, 30), Stage("b", keeps_running, 30, beside=True), Stage("c", passes, 30, beside=True), Stage("d", passes, 30)]
+    code, lines = run_stages(*chosen)
+    assert code == 1
+    assert [line.split()[0] for line in lines if line.endswith("not run")] == ["c", "d"]
 
 
-def test_a_crash_is_explained_in_the_final_summary(bench: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_crash_is_explained_in_the_final_summary(run_stages: RunStages) -> None:
     """A crashed stage has no failed test, and its log may be thousands of lines long or truncated."""
     crash = "import faulthandler, os; faulthandler.enable(); print('words ' * 999); os.kill(os.getpid(), 11)"
-    bench.setattr(stages, "every_stage", lambda: [Stage("a", lambda context: context.call(sys.executable, "-c", crash), 30), Stage("b", passes, 30)])
-    assert testing.run([], True) == 1
-    lines = capsys.readouterr().out.splitlines()
+    code, lines = run_stages(Stage("a", lambda context: context.call(sys.executable, "-c", crash), 30), Stage("b", passes, 30), keep_going=True)
+    assert code == 1
     end = lines[next(number for number, line in enumerate(lines) if line.startswith("stage ")) :]
     assert [line for line in end if line.startswith("a ") and line.endswith("ended with exit code -11")], end
     assert [line for line in end if line.startswith('last words of a:   File "<string>", line 1 in <module>')], end
@@ -215,24 +209,24 @@ def test_a_running_command_is_ended_when_the_run_stops(monkeypatch: pytest.Monke
         watched.call([sys.executable, "-c", "import time; time.sleep(60)"], cwd=tmp_path, env=os.environ, deadline=time.monotonic() + 30)
 
 
-@pytest.mark.parametrize(("before", "heard"), [(signal.SIG_DFL, True), (signal.SIG_IGN, False)])
-def test_sighup_stops_the_run_unless_it_is_ignored(monkeypatch: pytest.MonkeyPatch, before: signal.Handlers, heard: bool) -> None:
+@pytest.mark.parametrize(("before", "is_handled"), [(signal.SIG_DFL, True), (signal.SIG_IGN, False)])
+def test_sighup_stops_the_run_unless_it_is_ignored(monkeypatch: pytest.MonkeyPatch, before: signal.Handlers, is_handled: bool) -> None:
     """Stages must not continue without the runner, a second signal must not interrupt their cleanup, and nohup must work."""
     handlers: dict[int, object] = {signal.SIGHUP: before}
     monkeypatch.setattr("signal.getsignal", handlers.get)
     monkeypatch.setattr("signal.signal", handlers.__setitem__)
     testing._handle_signals()
-    assert handlers == {signal.SIGTERM: testing._interrupt, signal.SIGHUP: testing._interrupt if heard else before}
+    assert handlers == {signal.SIGTERM: testing._interrupt, signal.SIGHUP: testing._interrupt if is_handled else before}
     with pytest.raises(KeyboardInterrupt):
         testing._interrupt(signal.SIGHUP, None)
     assert handlers[signal.SIGHUP] == signal.SIG_IGN
 
 
-def test_reports_of_an_earlier_run_do_not_count(bench: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+def test_reports_of_an_earlier_run_do_not_count(run_stages: RunStages, tmp_path: pathlib.Path) -> None:
     (tmp_path / "one").mkdir()
     (tmp_path / "one" / "old.xml").write_text(REPORT)
-    bench.setattr(stages, "every_stage", lambda: [Stage("one", runs_nothing, 9)])
-    assert testing.run([], False) == 1
+    code, _lines = run_stages(Stage("one", runs_nothing, 9))
+    assert code == 1
 
 
 def test_a_deadline_ends_all_descendant_processes(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:

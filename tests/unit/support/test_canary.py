@@ -19,7 +19,7 @@ from tests.support import canary
 SECRET = canary.PREFIX + "planted"
 
 
-class Told:
+class FakeHost:
     """A fake host that answers from a table, which maps a word of the command to the output."""
 
     def __init__(self, answers: Mapping[str, str]) -> None:
@@ -33,7 +33,7 @@ class Told:
         return str(self.run(command).stdout)
 
 
-class Here:
+class LocalHost:
     """This machine as a host, without systemctl and journalctl."""
 
     def run(self, command: str) -> Any:
@@ -44,11 +44,11 @@ class Here:
 
 
 def test_a_clean_host_has_no_leaks() -> None:
-    assert canary.leaks_on(Told({"stat -c": "640 root /opt/horaedb/generations/x/horaedb.toml"})) == []
+    assert canary.leaks_on(FakeHost({"stat -c": "640 root /opt/horaedb/generations/x/horaedb.toml"})) == []
 
 
 @pytest.mark.parametrize(
-    ("place", "said", "finding"),
+    ("place", "output", "finding"),
     [
         ("ps axww", "podman run --env=A=" + SECRET, "the process list"),
         ("systemctl show", "Environment=A=" + SECRET, "systemctl show"),
@@ -60,12 +60,12 @@ def test_a_clean_host_has_no_leaks() -> None:
         ("stat -c", "660 root /etc/x", "mode 660"),
     ],
 )
-def test_a_secret_planted_on_a_host_is_found(place: str, said: str, finding: str) -> None:
-    assert finding in "\n".join(canary.leaks_on(Told({place: said})))
+def test_a_secret_planted_on_a_host_is_found(place: str, output: str, finding: str) -> None:
+    assert finding in "\n".join(canary.leaks_on(FakeHost({place: output})))
 
 
 def test_a_search_that_did_not_run_fails() -> None:
-    host = Told({})
+    host = FakeHost({})
     host.run = lambda _command: SimpleNamespace(stdout="")  # type: ignore[method-assign]
     with pytest.raises(AssertionError, match="search failed"):
         canary.leaks_on(host)
@@ -85,14 +85,14 @@ def test_the_search_commands_find_secrets_on_a_real_machine(tmp_path: pathlib.Pa
         (folder / name).chmod(mode)
     process = subprocess.Popen([sys.executable, "-c", "input()", SECRET], stdin=subprocess.PIPE)
     try:
-        leaks = canary.leaks_on(Here(), [str(folder)])
+        leaks = canary.leaks_on(LocalHost(), [str(folder)])
     finally:
         process.communicate(b"\n")
     assert len([leak for leak in leaks if leak.startswith("the process list")]) == 1, leaks
     assert "%s can be read by anybody" % (folder / "open") in leaks
     assert "%s holds a secret, and is root's with mode 644" % (folder / "open") in leaks
     assert not [leak for leak in leaks if str(folder / "closed") in leak]
-    assert sorted(canary.holders(Here(), [str(folder)])) == [str(folder / "closed"), str(folder / "open")]
+    assert sorted(canary.holders(LocalHost(), [str(folder)])) == [str(folder / "closed"), str(folder / "open")]
 
 
 def test_etcd_and_output_files_are_searched(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,8 +9,8 @@ import pytest
 from tests.simulator import build
 from tests.support import programs
 
-SAYS = "#!/bin/sh\nprintf '\\nVersion: 2.1.0\\nGit commit: Unknown\\n'\nexit\n"
-SAYS_NOTHING = "#!/bin/sh\nprintf 'Git commit:\\n'\nexit\n"
+WITH_VERSION = "#!/bin/sh\nprintf '\\nVersion: 2.1.0\\nGit commit: Unknown\\n'\nexit\n"
+WITHOUT_VERSION = "#!/bin/sh\nprintf 'Git commit:\\n'\nexit\n"
 
 
 def executable(path: pathlib.Path, text: str) -> pathlib.Path:
@@ -22,8 +22,8 @@ def executable(path: pathlib.Path, text: str) -> pathlib.Path:
 @pytest.fixture
 def real(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
     """Provide programs that aren't simulators: a data node that prints its version, and a member that doesn't."""
-    monkeypatch.setenv("HORAE_DB_BIN", str(executable(tmp_path / programs.DB, SAYS)))
-    monkeypatch.setenv("HORAE_META_BIN", str(executable(tmp_path / programs.META, SAYS_NOTHING)))
+    monkeypatch.setenv("HORAE_DB_BIN", str(executable(tmp_path / programs.DB, WITH_VERSION)))
+    monkeypatch.setenv("HORAE_META_BIN", str(executable(tmp_path / programs.META, WITHOUT_VERSION)))
 
 
 @pytest.mark.usefixtures("real")

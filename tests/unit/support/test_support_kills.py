@@ -30,11 +30,6 @@ PLAY RECAP ****
 """
 
 
-def fatal_line(number: int, play: str = "") -> str | None:
-    fatal = kills.at_task(number, play)
-    return next((line.strip("* ") for line in OUTPUT.splitlines() if fatal(line)), None)
-
-
 @pytest.mark.parametrize(
     ("number", "play", "line"),
     [
@@ -49,14 +44,15 @@ def fatal_line(number: int, play: str = "") -> str | None:
 )
 def test_a_task_is_found_by_its_number(number: int, play: str, line: str | None) -> None:
     """No task may be skipped, and tasks that contact no host don't count."""
-    assert fatal_line(number, play) == line
+    is_fatal = kills.at_task(number, play)
+    assert next((text.strip("* ") for text in OUTPUT.splitlines() if is_fatal(text)), None) == line
 
 
-def runs(until_done: int) -> kills.Start:
-    """Return a fake playbook with `until_done` tasks."""
+def fake_playbook(task_count: int) -> kills.Start:
+    """Return a fake playbook with `task_count` tasks."""
 
     def start(kill_at: Callable[[str], bool], _kill_after: float) -> Run:
-        for number in range(1, until_done + 1):
+        for number in range(1, task_count + 1):
             if kill_at("TASK [task %d]" % number):
                 return Run(-signal.SIGKILL, "TASK [task %d] ***" % number, 1.0)
         return Run(0, "", 1.0)
@@ -65,11 +61,11 @@ def runs(until_done: int) -> kills.Start:
 
 
 def test_a_run_is_killed_once_at_every_task() -> None:
-    assert [where.split("]")[0] for where in kills.at_every_task(runs(3))] == ["TASK [task 1", "TASK [task 2", "TASK [task 3"]
+    assert [where.split("]")[0] for where in kills.at_every_task(fake_playbook(3))] == ["TASK [task 1", "TASK [task 2", "TASK [task 3"]
 
 
 def test_a_run_that_completes_is_not_counted_as_killed() -> None:
-    assert [where.split(",")[0] for where in kills.at_some_tasks(runs(4), [2, 3, 9])] == ["task 2", "task 3"]
+    assert [where.split(",")[0] for where in kills.at_some_tasks(fake_playbook(4), [2, 3, 9])] == ["task 2", "task 3"]
 
 
 def test_a_run_that_fails_is_not_counted_as_killed() -> None:
@@ -99,7 +95,7 @@ def test_a_truncated_program_does_not_count_as_running() -> None:
     python = "/usr/bin/python3"
     command = kills.AT_WORK.replace("--uid root", "--uid %d" % os.getuid())
 
-    def seen() -> set[int]:
+    def reported_pids() -> set[int]:
         output = subprocess.run(["sh", "-c", command], capture_output=True, text=True, check=True).stdout
         return {int(line.split()[0]) for line in output.splitlines()}
 
@@ -113,5 +109,5 @@ def test_a_truncated_program_does_not_count_as_running() -> None:
             assert process.stdin is not None
             process.stdin.write(program)
             process.stdin.close()
-        until(lambda: None if working.pid in seen() and truncated.pid not in seen() else "%s" % seen(), 10, 0.1)
-        assert truncated.poll() is None, "it has found a reader, and this shows nothing"
+        until(lambda: None if working.pid in reported_pids() and truncated.pid not in reported_pids() else "%s" % reported_pids(), 10, 0.1)
+        assert truncated.poll() is None, "the process has ended instead of blocking, so this proves nothing"
