@@ -25,8 +25,7 @@ FOLDERS = (
     *(".ci", ".collections", ".config"),
 )
 FILES = re.compile(r"[A-Z][A-Z_]+\.(?:md|rst)|(?:galaxy|site)\.yml|ansible\.cfg|pyproject\.toml|requirements[\w-]*\.txt|Makefile|LICENSE")
-# Created by the reader of the document.
-MADE = ("inventories/mine", "inventories/lab/hosts.yml", "changelogs/fragments")
+CREATED_BY_READER = ("inventories/mine", "inventories/lab/hosts.yml", "changelogs/fragments")
 NOT_OURS = ("build", "artifacts", "collections")
 
 FENCED = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
@@ -50,20 +49,20 @@ def code(text: str) -> Iterator[str]:
     yield from (line.split("  #")[0] for line in text.splitlines() if line.startswith("    ") and line.strip())
 
 
-def named(text: str) -> Iterator[str]:
+def named_paths(text: str) -> Iterator[str]:
     """Yield the repository paths in a document: everything in code that looks like a path, and files with a folder in prose."""
     for piece in code(text):
-        for path in map(bare, piece.split()):
-            if PATH.fullmatch(path) and (is_inside(path) or FILES.fullmatch(path)) and not path.startswith(MADE):
+        for path in map(strip_punctuation, piece.split()):
+            if PATH.fullmatch(path) and (is_repository_path(path) or FILES.fullmatch(path)) and not path.startswith(CREATED_BY_READER):
                 yield path
-    for path in map(bare, LINK.sub("]", SPAN.sub("", text)).split()):
-        if FILE.fullmatch(path) and is_inside(path) and not path.startswith(MADE):
+    for path in map(strip_punctuation, LINK.sub("]", SPAN.sub("", text)).split()):
+        if FILE.fullmatch(path) and is_repository_path(path) and not path.startswith(CREATED_BY_READER):
             yield path
 
 
 def missing(text: str) -> list[str]:
     bare_names = [name for name in SPAN.findall(FENCED.sub("", text)) if BARE.fullmatch(name) and name not in file_names()]
-    return [path for path in dict.fromkeys(named(text)) if not is_there(path)] + bare_names
+    return [path for path in dict.fromkeys(named_paths(text)) if not exists(path)] + bare_names
 
 
 @functools.cache
@@ -74,18 +73,18 @@ def file_names() -> frozenset[str]:
     }
 
 
-def bare(word: str) -> str:
+def strip_punctuation(word: str) -> str:
     return word.rstrip(",.;:)").lstrip("(")
 
 
-def is_inside(path: str) -> bool:
+def is_repository_path(path: str) -> bool:
     return "/" in path and path.split("/")[0] in FOLDERS
 
 
-def is_there(path: str, root: pathlib.Path = ROOT) -> bool:
+def exists(path: str) -> bool:
     """Check that a path exists. <Placeholders> and stars need at least one match; a name after :: must occur in the file."""
     name, _, inside = path.partition("::")
-    matches = list(root.glob(PLACEHOLDER.sub("*", name.rstrip("/"))))
+    matches = list(ROOT.glob(PLACEHOLDER.sub("*", name.rstrip("/"))))
     return bool(matches) and (not inside or any(re.search(r"\b%s\b" % inside, file.read_text(encoding="utf-8")) for file in matches if file.is_file()))
 
 
@@ -113,7 +112,7 @@ def broken_links(document: pathlib.Path) -> Iterator[str]:
             yield link
 
 
-def drawn(text: str) -> Mapping[str, int]:
+def diagram_lines(text: str) -> Mapping[str, int]:
     """Map each package in the diagram of CONTRIBUTING.md to its line. Imported packages are on later lines."""
     line_numbers: dict[str, int] = {}
     kind = ""
@@ -154,7 +153,7 @@ def test_every_top_level_folder_is_listed() -> None:
 
 def test_the_layer_diagram_in_contributing_matches_the_layers() -> None:
     text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
-    lines = drawn(text)
+    lines = diagram_lines(text)
     assert set(lines) == set(LAYERS)
     rows = {name: ("| `plugins/%s` |" % name.replace(".", "/"), "| `plugins/%s.py` |" % name.replace(".", "/")) for name in LAYERS}
     assert [name for name, row in rows.items() if not any(words in text for words in row)] == []

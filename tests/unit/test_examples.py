@@ -18,8 +18,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs i
 from tests.support import certificate, manual
 from tests.support.playbook import ROOT
 
-WORKED = [block for block in manual.blocks() if block.page == "install.md" and block.file]
-VARIABLES = [block for block in manual.blocks("yaml") if block not in WORKED and not block.text.startswith("plugin:")]
+INSTALL_FILES = [block for block in manual.blocks() if block.page == "install.md" and block.file]
+VARIABLES = [block for block in manual.blocks("yaml") if block not in INSTALL_FILES and not block.text.startswith("plugin:")]
 COMMANDS = [shlex.split(line) for block in manual.blocks("sh") for line in block.text.splitlines() if re.match(r"\S*ansible-playbook ", line)]
 INSTALLATIONS = [block for block in manual.blocks("sh") if "ansible-galaxy" in block.text]
 # Names of tables, metrics and modules that look like variables.
@@ -32,7 +32,7 @@ class Folder:
     def __init__(self, path):
         self.path = path
         tls = certificate.variables()
-        files = {block.file: block.text for block in WORKED}
+        files = {block.file: block.text for block in INSTALL_FILES}
         files.update({"tls/db.crt": tls["horaedb_tls_certificate"], "tls/db.key": tls["horaedb_tls_key"], "program": "#!/bin/sh\n"})
         files.update({"hooks/%s.yml" % name: "- ansible.builtin.debug:\n" for name in ("drain", "undrain", "page")})
         for name, text in {**files, ".horaedb-vault-password": "secret"}.items():
@@ -104,7 +104,7 @@ def parse(command):
 @pytest.mark.parametrize("command", COMMANDS, ids=shlex.join)
 def test_the_options_of_a_command_are_valid(command):
     options = parse(command)
-    assert options.subset is None or options.subset + ":" in next(block.text for block in WORKED if block.file == "inventory/hosts.yml")
+    assert options.subset is None or options.subset + ":" in next(block.text for block in INSTALL_FILES if block.file == "inventory/hosts.yml")
     for text in [text for text in options.extra_vars if not text.startswith("@")]:
         for name, value in (yaml.safe_load(text) if text.startswith("{") else dict([text.split("=", 1)])).items():
             assert argument_specs.option_findings("", name, INPUTS[name], {"db1": value}) == []

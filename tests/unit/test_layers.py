@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import pathlib
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import pytest
 
@@ -47,9 +47,9 @@ class Source:
         pairs = {(package(name), package(imported)) for name, others in self.imports.items() for imported in others}
         return {(importer, imported) for importer, imported in pairs if importer != imported and importer in self.packages()}
 
-    def reached(self, starts: str) -> set[str]:
-        """Return the files whose names begin with `starts`, and everything that they import directly or indirectly."""
-        waiting = [name for name in self.files if name.startswith(starts)]
+    def reached(self, names: Iterable[str]) -> set[str]:
+        """Return these files, and everything that they import directly or indirectly."""
+        waiting = list(names)
         visited: set[str] = set()
         while waiting:
             name = waiting.pop()
@@ -68,34 +68,28 @@ def problems(plugins: pathlib.Path) -> list[str]:
     messages = ["%s isn't in LAYERS" % name for name in sorted(source.packages() - set(LAYERS))]
     messages += ["%s is in LAYERS and isn't there" % name for name in sorted(set(LAYERS) - source.packages())]
     messages += ["%s may not import %s" % pair for pair in sorted(source.between_packages()) if LAYERS.get(pair[1], ("unknown",)) >= LAYERS.get(pair[0], ())]
-    messages += ["%s imports itself, by way of %s" % (name, other) for name, other in circles(source)]
+    for name, imports in source.imports.items():
+        messages += ["%s imports itself, by way of %s" % (name, other) for other in imports if name in source.reached([other])]
     for folder in sorted({path.parent for name, path in source.files.items() if package(name) in LAYERS and name.count(".") > 1}):
         init = folder / "__init__.py"
         if not init.exists() or init.read_bytes():
             messages.append("%s is missing or not empty" % init.relative_to(plugins))
-    controller_files = {name for name in source.reached("modules.") if name.startswith(CONTROLLER)}
+    sent_to_hosts = source.reached(name for name in source.files if name.startswith("modules."))
+    controller_files = {name for name in sent_to_hosts if name.startswith(CONTROLLER)}
     messages += ["a module imports %s, which no host has" % name for name in sorted(controller_files)]
-    unused = {name for name in source.files if name.startswith(HOSTS) and not name.endswith(".__init__")} - source.reached("modules.")
+    unused = {name for name in source.files if name.startswith(HOSTS) and not name.endswith(".__init__")} - sent_to_hosts
     messages += ["%s is imported by no module: it belongs to %s" % (name, CONTROLLER) for name in sorted(unused)]
     return messages
 
 
-def circles(source: Source) -> Iterator[tuple[str, str]]:
-    for name in source.files:
-        for other in source.imports[name]:
-            visited, waiting = set(), [other]
-            while waiting:
-                current = waiting.pop()
-                if current == name:
-                    yield name, other
-                    break
-                if current not in visited:
-                    visited.add(current)
-                    waiting += source.imports.get(current, ())
-
-
 def test_packages_import_only_lower_layers() -> None:
     assert problems(ROOT / "plugins") == []
+
+
+@pytest.fixture
+def plugins(tmp_path: pathlib.Path) -> pathlib.Path:
+    """A copy of the folder that a test may change."""
+    return shutil.copytree(ROOT / "plugins", tmp_path / "plugins", ignore=shutil.ignore_patterns("__pycache__"))
 
 
 READ = "from %s.module_utils.health.read import observe\n" % BASE
@@ -121,17 +115,13 @@ READ = "from %s.module_utils.health.read import observe\n" % BASE
         ("module_utils/health/guess.py", "", "module_utils.health.guess is imported by no module"),
     ],
 )
-def test_a_violation_of_the_layers_is_detected(file: str, text: str, words: str, tmp_path: pathlib.Path) -> None:
-    copy = tmp_path / "plugins"
-    shutil.copytree(ROOT / "plugins", copy, ignore=shutil.ignore_patterns("__pycache__"))
-    path = copy / file
+def test_a_violation_of_the_layers_is_detected(file: str, text: str, words: str, plugins: pathlib.Path) -> None:
+    path = plugins / file
     path.parent.mkdir(exist_ok=True)
     path.write_text((path.read_text(encoding="utf-8") if path.exists() else "") + text, encoding="utf-8")
-    assert [problem for problem in problems(copy) if problem.startswith(words)]
+    assert [problem for problem in problems(plugins) if problem.startswith(words)]
 
 
-def test_a_package_needs_an_init_file(tmp_path: pathlib.Path) -> None:
-    copy = tmp_path / "plugins"
-    shutil.copytree(ROOT / "plugins", copy, ignore=shutil.ignore_patterns("__pycache__"))
-    (copy / "module_utils" / "health" / "__init__.py").unlink()
-    assert problems(copy) == ["module_utils/health/__init__.py is missing or not empty"]
+def test_a_package_needs_an_init_file(plugins: pathlib.Path) -> None:
+    (plugins / "module_utils" / "health" / "__init__.py").unlink()
+    assert problems(plugins) == ["module_utils/health/__init__.py is missing or not empty"]

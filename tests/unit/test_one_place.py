@@ -31,7 +31,7 @@ def paths(source: str) -> Iterator[tuple[str, str]]:
 
 def test_url_paths_appear_only_in_the_file_of_their_api() -> None:
     misplaced = [
-        "%s: %s belongs into %s" % (path.relative_to(ROOT), text, home)
+        "%s: %s belongs in %s" % (path.relative_to(ROOT), text, home)
         for path in sorted([*PLUGINS.rglob("*.py"), *ROOT.glob("roles/*/files/*.py")])
         for home, text in paths(path.read_text(encoding="utf-8"))
         if path != PLUGINS / home
@@ -64,7 +64,3 @@ def calls(source: str) -> Iterator[tuple[str, str]]:
 def test_file_locks_and_atomic_writes_each_have_one_source_file() -> None:
     call_sites = {(str(path.relative_to(PLUGINS)), home, name) for path in PLUGINS.rglob("*.py") for home, name in calls(path.read_text(encoding="utf-8"))}
     assert {(home, home, name) for name, home in CALLS.items()} == call_sites
-
-
-def test_a_flock_call_is_detected() -> None:
-    assert list(calls("fcntl.flock(descriptor, fcntl.LOCK_EX)")) == [(CALLS["flock"], "flock")]

@@ -1,4 +1,4 @@
-"""Rules for all playbooks: Ansible can list them, they resolve the cluster's groups first, and their plays and conditions are valid."""
+"""Rules for all playbooks: Ansible can list them, they resolve the cluster's groups first, and their plays are valid."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 import yaml
-from jinja2 import Environment, TemplateSyntaxError
+from jinja2 import Environment
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name != "bundle.yml")
@@ -71,32 +71,6 @@ def test_no_template_uses_ansible_managed() -> None:
     """ansible_managed may contain several lines or the time, and each new value would create another generation."""
     for path in (ROOT / "roles").rglob("*.j2"):
         assert not re.search(r"\{\{[^}]*ansible_managed", path.read_text(encoding="utf-8")), path
-
-
-def conditions(value: Any) -> Iterator[str]:
-    """Yield every `when`, `failed_when`, `changed_when` and `until`, at any depth of blocks."""
-    if isinstance(value, list):
-        for entry in value:
-            yield from conditions(entry)
-    elif isinstance(value, dict):
-        for key, entry in value.items():
-            if key in ("when", "failed_when", "changed_when", "until"):
-                yield from (str(condition) for condition in (entry if isinstance(entry, list) else [entry]))
-            else:
-                yield from conditions(entry)
-
-
-def test_every_condition_is_valid_jinja() -> None:
-    """Otherwise a syntax error only appears in a run that evaluates the condition."""
-    count = 0
-    for path in (*(ROOT / "roles").glob("*/tasks/*.yml"), *(ROOT / "playbooks").rglob("*.yml")):
-        for condition in conditions(yaml.safe_load(path.read_text(encoding="utf-8"))):
-            count += 1
-            try:
-                Environment(autoescape=True).parse("{{ %s }}" % condition)
-            except TemplateSyntaxError as error:
-                raise AssertionError("%s: %s: %s" % (path.relative_to(ROOT), condition, error)) from error
-    assert count > 50
 
 
 def test_steps_that_take_a_host_down_run_the_operators_hooks() -> None:

@@ -54,7 +54,7 @@ def playbook_in_terminal(folder: pathlib.Path) -> Iterator[subprocess.Popen[byte
 
 
 def send_until(process: subprocess.Popen[bytes], keys: bytes, expected_text: str) -> None:
-    """Send `keys` after each second of silence, until the process prints `words` or exits. Ansible drops input that arrives before it listens."""
+    """Send `keys` after each second of silence, until the process prints `expected_text` or exits. Ansible drops input that arrives before it listens."""
     output, deadline = b"", time.monotonic() + 60
     while not expected_text or expected_text.encode() not in output:
         assert process.stdin and process.stdout

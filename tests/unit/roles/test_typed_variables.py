@@ -64,10 +64,16 @@ def unconverted_variables(template: str, filters: Mapping[str, str]) -> Iterator
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: str(path.relative_to(ROOT)))
 def test_every_number_boolean_and_path_is_converted(path: pathlib.Path) -> None:
-    """Otherwise `horaedb_stop_timeout + 30` can fail for a host after other hosts were already restarted."""
+    """Otherwise `horaedb_stop_timeout + 30` can fail for a host after other hosts were already restarted.
+    Parsing also finds syntax errors, which would only appear in a run that evaluates the expression."""
     text = path.read_text(encoding="utf-8")
     sources = [text] if path.suffix == ".j2" else list(templates(yaml.safe_load(text)))
     assert sorted({name for template in sources for name in unconverted_variables(template, required_filters())}) == []
+
+
+def test_the_files_and_their_nested_conditions_are_found() -> None:
+    assert len(FILES) > 50
+    assert list(templates([{"block": [{"when": ["a", "b"], "until": "c"}]}])) == ["{{ a }}", "{{ b }}", "{{ c }}"]
 
 
 @pytest.mark.parametrize(
