@@ -159,7 +159,7 @@ class Journal:
                     etcd.put(name, entry.interrupted().to_json())
             if self._key(operation) not in records:
                 etcd.put(self._key(operation), JournalEntry(operation).to_json())
-            for name in sorted([*records, self._key(operation)])[:-KEPT]:
+            for name in sorted({*records, self._key(operation)})[:-KEPT]:
                 etcd.delete(name)
 
         through_any(self._topology, self._timeout, create_entry, self._patience)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.horaedb.cluster.plugins.module_utils.records import operation_lock
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal, operation_lock
 
 from tests.unit.helpers.etcd_server import etcd
 from tests.unit.modules.module_calls import call_module
@@ -30,7 +30,7 @@ def warnings(monkeypatch):
 @pytest.fixture
 def etcd_world(world, tmp_path, monkeypatch):
     """A fake cluster that stores its keys in a real etcd, because the lock and the journal need leases and transactions."""
-    monkeypatch.setattr(operation_lock.OperationLock.__init__, "__defaults__", (2.0, str(tmp_path / "run")))
+    monkeypatch.setattr(operation_lock.OperationLock.__init__, "__defaults__", (2.0, journal.now, str(tmp_path / "run")))
     with etcd(tmp_path) as port:
         world.real_etcd = "http://127.0.0.1:%d" % port
         yield world

@@ -201,6 +201,9 @@ def test_the_journal_drops_its_oldest_entries_at_the_size_limit(lock: OperationL
     assert len(kept) == journal.KEPT
     assert kept[-1].operation == ANN
     assert kept[0].operation.id == "old11"
+    # Preflight may acquire the lock several times for one operation.
+    lock.acquire_lock(ANN, has_leader=True)
+    assert journal.Journal(cluster).entries() == kept
 
 
 def test_status_reports_the_current_operation_and_the_journal(lock: OperationLock, cluster: Topology) -> None:
