@@ -309,4 +309,4 @@ class Load:
         self.writer = Writer(self._cluster)
 
     def assert_kept(self, timeout: float = 20) -> None:
-        print("%d acknowledged rows are there" % self.writer.assert_kept(timeout))
+        print("all %d acknowledged rows were read back" % self.writer.assert_kept(timeout))
