@@ -16,7 +16,7 @@ import socket
 import ssl
 import time
 from dataclasses import dataclass
-from typing import Any, Dict, List, Mapping, Optional
+from typing import Any, List, Mapping, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -162,28 +162,21 @@ def request(sock: socket.socket, method: str, path: str, headers: Mapping[str, s
         connection.endheaders(body)
         response = connection.getresponse()
         pieces: List[bytes] = []
-        while sum(map(len, pieces)) <= MAX_BODY:
-            # Since Python 3.13 the read that completes Content-Length closes the response and its socket.
-            if response.isclosed():
-                break
+        # Since Python 3.13 the read that completes Content-Length closes the response and its socket.
+        while not response.isclosed() and sum(map(len, pieces)) <= MAX_BODY:
             sock.settimeout(max(0.001, deadline - time.monotonic()))
             piece = response.read1(65536)
             if not piece:
                 break
             pieces.append(piece)
-        answer = StorageAnswer(response.status, _lower(response.getheaders()), b"".join(pieces))
         if response.length:
             # read1 doesn't notice that an answer is incomplete.
             raise ValueError("its answer is cut off")
-        return answer
+        return StorageAnswer(response.status, {name.lower(): value for name, value in response.getheaders()}, b"".join(pieces))
     except (OSError, ValueError, http.client.HTTPException) as error:
         raise Broken(RequestStep.ANSWER, reason(error, timeout)) from error
     finally:
         connection.close()
-
-
-def _lower(headers: Any) -> Dict[str, str]:
-    return {name.lower(): value for name, value in headers}
 
 
 def reason(error: Exception, timeout: float) -> str:

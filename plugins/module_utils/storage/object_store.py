@@ -10,7 +10,7 @@ import ipaddress
 import re
 import time
 from dataclasses import dataclass, replace
-from typing import Any, Callable, Dict, Mapping, Optional, Tuple
+from typing import Any, Dict, Mapping, Optional, Tuple
 from urllib.parse import urlsplit
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -101,7 +101,6 @@ class Store:
     key_secret: str
     environment: Mapping[str, str]
     timeout: float
-    clock: Callable[[], float] = time.time
 
     @classmethod
     def of(cls, table: Mapping[str, Any], environment: Mapping[str, str], timeout: float) -> Store:
@@ -140,14 +139,13 @@ class Store:
 
     def request(self, method: str, key: str = "", query: Query = (), body: bytes = b"") -> StorageAnswer:
         """Send a request. Raises connection.Broken."""
-        netloc, now = self.endpoint.netloc, self.clock()
+        netloc, now = self.endpoint.netloc, time.time()
         # For OSS, the bucket is in the host name.
         path = signing.path_of(*([] if self.kind == "Aliyun" else [self.bucket]), *([key] if key else []))
         if self.kind == "Aliyun":
             headers = dict(signing.oss(method, self.bucket, key, self.key_id, self.key_secret, now), host=netloc)
         else:
-            credentials = (self.region, self.key_id, self.key_secret)
-            headers = signing.sigv4(method, netloc, path, query, body, *credentials, now)
+            headers = signing.sigv4(method, netloc, path, query, body, self.region, self.key_id, self.key_secret, now)
         if not self.signed:
             del headers["authorization"]
         target, proxy = path + ("?" + signing.query_of(query) if query else ""), self.proxy

@@ -11,6 +11,7 @@ loses. So every possible fault is tested here and has its own finding.
 from __future__ import annotations
 
 import secrets
+import time
 from dataclasses import dataclass, field
 from email.utils import parsedate_to_datetime
 from typing import Any, Dict, List, Mapping, Optional
@@ -33,6 +34,7 @@ TABLE = "horaedb_object_store"
 
 # Seconds. S3 refuses a signature if the clock is 15 minutes off. A clock that is one minute off may drift that far.
 SKEW_REFUSED, SKEW_WARNING = 900, 60
+_SET_THE_CLOCK = "Set the clock, with a time service (systemctl enable --now systemd-timesyncd, or chrony)."
 
 # Error codes of S3 and OSS, by meaning.
 _NO_BUCKET = ("NoSuchBucket",)
@@ -69,8 +71,7 @@ def attempt(table: Mapping[str, Any], environment: Mapping[str, str], write: boo
     """Test the store and return the findings. `environment`: the variables of the daemon's process. Without `write` nothing is written to the store."""
     result = StoreResult()
     try:
-        store = _store(table, environment, timeout)
-        _Attempt(store, result).run(write)
+        _StoreCheck(_store(table, environment, timeout), result).run(write)
     except _Refused as refused:
         result.findings.append(refused.finding)
     return result
@@ -80,7 +81,7 @@ def claim(table: Mapping[str, Any], environment: Mapping[str, str], mark: Mappin
     """Write the mark of the cluster that owns the prefix, and read it back."""
     try:
         store = _store(table, environment, timeout)
-        store_check = _Attempt(store, StoreResult())
+        store_check = _StoreCheck(store, StoreResult())
         text = owner_mark.to_bytes(mark)
         store_check.request("write", "PUT", store.key(OWNER), text)
         store_check.compare(OWNER, text)
@@ -105,14 +106,14 @@ def _store(table: Mapping[str, Any], environment: Mapping[str, str], timeout: fl
         raise _Refused(finding("store.url", problem, "Set %s.endpoint to http://host:port or https://host." % TABLE)) from None
 
 
-class _Attempt:
+class _StoreCheck:
     def __init__(self, store: Store, result: StoreResult) -> None:
         self._store = store
-        self._tried = result
-        self._clock_seen = False
+        self._result = result
+        self._is_clock_checked = False
 
     def run(self, write: bool) -> None:
-        store, result = self._store, self._tried
+        store, result = self._store, self._result
         if store.kind == "Aliyun":
             problem = "HoraeDB 2.1.0 adds the bucket to the host name of Aliyun OSS twice: it connects to %s." % store.endpoint.url
             result.findings.append(finding("store.aliyun", problem, "Use another object store, or an HTTP proxy that corrects the host name.", WARNING))
@@ -121,21 +122,21 @@ class _Attempt:
             result.findings.append(finding("store.proxy", problem, "Set %s to an http:// proxy, or test a flush yourself." % _variable(store.proxy), WARNING))
             return
         if not store.signed:
-            self._unsigned()
+            self._check_unsigned()
             return
         listing = self.request("list", "GET")
         if b"ListBucketResult" not in listing.body:
-            raise _Refused(self._unknown("list", "isn't an object store: a listing has no ListBucketResult"))
+            raise _Refused(self._answer_finding("list", "isn't an object store: a listing has no ListBucketResult"))
         result.holds = bool(names_in(listing.body))
         result.owner = owner_mark.of_answer(self.request("read", "GET", store.key(OWNER), may_miss=True))
         if write:
             self._probe()
 
-    def _unsigned(self) -> None:
+    def _check_unsigned(self) -> None:
         """Check only whether the store answers. Its answer to an unsigned request proves nothing else."""
         self._answer("GET", "")
         problem = "%s.key_id or key_secret is empty: HoraeDB uses credentials of its environment, which the check can't test." % TABLE
-        self._tried.findings.append(finding("store.unsigned", problem, "Set %s.key_id and key_secret, or test a flush yourself." % TABLE, WARNING))
+        self._result.findings.append(finding("store.unsigned", problem, "Set %s.key_id and key_secret, or test a flush yourself." % TABLE, WARNING))
 
     def _probe(self) -> None:
         name, content = PROBE + secrets.token_hex(8), secrets.token_hex(8).encode()
@@ -158,19 +159,19 @@ class _Attempt:
     def request(self, action: str, method: str, key: str = "", body: bytes = b"", may_miss: bool = False) -> StorageAnswer:
         """Send a request and return the answer if it succeeded, or if the object is missing and `may_miss` is true. Raises _Refused."""
         answer = self._answer(method, key, body)
-        self._look_at_the_clock(answer)
+        self._check_clock(answer)
         if answer.status // 100 == 2 or (may_miss and answer.status == 404 and error_field(answer, "Code") not in _NO_BUCKET):
             return answer
-        raise _Refused(self._refusal(action, answer))
+        raise _Refused(self._refusal_finding(action, answer))
 
     def _answer(self, method: str, key: str, body: bytes = b"") -> StorageAnswer:
         store = self._store
         try:
             return store.request(method, key, body=body) if key else store.listing()
         except Broken as broken:
-            raise _Refused(self._broken(broken)) from None
+            raise _Refused(self._connection_finding(broken)) from None
 
-    def _broken(self, broken: Broken) -> Finding:
+    def _connection_finding(self, broken: Broken) -> Finding:
         endpoint, url, variable = self._store.endpoint, self._store.endpoint.url, "%s.endpoint" % TABLE
         if broken.step is RequestStep.NAME:
             change = "Correct %s or the hosts' DNS. Test on the host with: getent hosts %s" % (variable, endpoint.host)
@@ -197,12 +198,12 @@ class _Attempt:
         hint = "" if endpoint.secure else " Write https:// if it requires TLS."
         return finding("store.answer", "the object store %s gave no answer: %s." % (url, broken), "Check its log, or correct %s.%s" % (variable, hint))
 
-    def _look_at_the_clock(self, answer: StorageAnswer) -> None:
-        if self._clock_seen or "date" not in answer.headers:
+    def _check_clock(self, answer: StorageAnswer) -> None:
+        if self._is_clock_checked or "date" not in answer.headers:
             return
-        self._clock_seen = True
+        self._is_clock_checked = True
         try:
-            skew = self._store.clock() - parsedate_to_datetime(answer.headers["date"]).timestamp()
+            skew = time.time() - parsedate_to_datetime(answer.headers["date"]).timestamp()
         except (TypeError, ValueError, IndexError, OverflowError):
             return
         if abs(skew) < SKEW_WARNING:
@@ -215,13 +216,12 @@ class _Attempt:
             direction,
             self._store.endpoint.url,
         )
-        clock_finding = finding("store.clock", problem, "Set the clock, with a time service (systemctl enable --now systemd-timesyncd, or chrony).", severity)
-        if severity == WARNING:
-            self._tried.findings.append(clock_finding)
-        else:
+        clock_finding = finding("store.clock", problem, _SET_THE_CLOCK, severity)
+        if severity != WARNING:
             raise _Refused(clock_finding)
+        self._result.findings.append(clock_finding)
 
-    def _refusal(self, action: str, answer: StorageAnswer) -> Finding:
+    def _refusal_finding(self, action: str, answer: StorageAnswer) -> Finding:
         store, code = self._store, error_field(answer, "Code")
         url = store.endpoint.url
         if code in _NO_BUCKET:
@@ -247,7 +247,7 @@ class _Attempt:
             return finding(
                 "store.clock",
                 "the object store %s rejects requests, because the host's clock differs too much from its own." % url,
-                "Set the clock, with a time service (systemctl enable --now systemd-timesyncd, or chrony).",
+                _SET_THE_CLOCK,
             )
         if answer.status in (401, 403):
             return finding(
@@ -256,9 +256,9 @@ class _Attempt:
                 "Allow it: HoraeDB has to list, read, write and delete below its prefix. Or correct %s.key_id." % TABLE,
             )
         details = ": ".join(filter(None, [code, error_field(answer, "Message")]))
-        return self._unknown(action, "answered HTTP %d%s" % (answer.status, " (%s)" % details[:200] if details else ""))
+        return self._answer_finding(action, "answered HTTP %d%s" % (answer.status, " (%s)" % details[:200] if details else ""))
 
-    def _unknown(self, action: str, reason: str) -> Finding:
+    def _answer_finding(self, action: str, reason: str) -> Finding:
         problem = "the object store %s %s (request: %s below %s)." % (self._store.endpoint.url, reason, action, self._store.place)
         return finding("store.answer", problem, "Check its log, or correct %s.endpoint." % TABLE)
 

@@ -29,7 +29,6 @@ Address = Tuple[str, int]
 class WalResult:
     """The result of a test. `topics`: topics with HoraeDB's names, None if no broker answered. `kafka`: ID of the Kafka cluster, None if unknown."""
 
-    place: str = ""
     findings: List[Finding] = field(default_factory=list)
     topics: Optional[List[str]] = None
     kafka: Optional[str] = None
@@ -38,7 +37,7 @@ class WalResult:
 def attempt(table: Mapping[str, Any], timeout: float) -> WalResult:
     """Test the WAL without changing it. Faults of brokers and networks never raise an exception."""
     if table.get("type") == "Kafka":
-        return _kafka(_table(table, "kafka"), timeout)
+        return _check_kafka(_table(table, "kafka"), timeout)
     return _check_obkv(_table(table, "obkv"), timeout)
 
 
@@ -63,12 +62,12 @@ def address_of(text: str) -> Address:
     return parts.hostname, parts.port
 
 
-def named(address: Address) -> str:
+def _text_of(address: Address) -> str:
     return "%s:%d" % address
 
 
-def _kafka(table: Mapping[str, Any], timeout: float) -> WalResult:
-    result = WalResult(place="Kafka")
+def _check_kafka(table: Mapping[str, Any], timeout: float) -> WalResult:
+    result = WalResult()
     brokers = _table(table, "client").get("boost_brokers")
     addresses: List[Address] = []
     for text in brokers if isinstance(brokers, list) else []:
@@ -84,13 +83,12 @@ def _kafka(table: Mapping[str, Any], timeout: float) -> WalResult:
         )
     if result.findings:
         return result
-    result.place = "Kafka %s" % ", ".join(map(named, addresses))
     answers = run_parallel({address: partial(_metadata_of, address, timeout) for address in addresses}, 3 * timeout)
     results: Dict[Address, Any] = {address: answers.get(address, NotKafka("nothing came back within %g s" % (3 * timeout))) for address in addresses}
     metadata = [answer for answer in results.values() if isinstance(answer, Metadata)]
     # HoraeDB tries the brokers in its list until one answers.
     severity = WARNING if metadata else "error"
-    result.findings += [_silent(address, error, severity) for address, error in results.items() if isinstance(error, Exception)]
+    result.findings += [_broker_finding(address, error, severity) for address, error in results.items() if isinstance(error, Exception)]
     if metadata:
         result.topics = sorted({topic for answer in metadata for topic in answer.of_horaedb})
         result.kafka = next((answer.identity for answer in metadata if answer.identity), None)
@@ -111,8 +109,8 @@ def _metadata_of(address: Address, timeout: float) -> Any:
         return NotKafka(connection.reason(error, timeout))
 
 
-def _silent(address: Address, error: Exception, severity: str) -> Finding:
-    test_hint, broker = "%s there: nc -vz %s %d." % ("Try", *address), named(address)
+def _broker_finding(address: Address, error: Exception, severity: str) -> Finding:
+    broker = _text_of(address)
     if not isinstance(error, Broken):
         change = "Correct %s: HoraeDB only supports listeners without TLS and login (PLAINTEXT)." % BROKERS
         return finding("wal.kafka", "%s isn't a Kafka broker that HoraeDB could use: %s." % (broker, error), change, severity)
@@ -120,7 +118,7 @@ def _silent(address: Address, error: Exception, severity: str) -> Finding:
         change = "Correct %s, or the hosts' DNS. Test on the host with: getent hosts %s." % (BROKERS, address[0])
         return finding("wal.name", "the name of the broker %s can't be resolved: %s." % (broker, error), change, severity)
     problem = "the broker %s can't be reached: %s. Without a broker, HoraeDB exits within 2 s." % (broker, error)
-    change = "Start it, open port %d in the firewalls, or correct %s. %s" % (address[1], BROKERS, test_hint)
+    change = "Start it, open port %d in the firewalls, or correct %s. Try there: nc -vz %s %d." % (address[1], BROKERS, *address)
     return finding("wal.connect", problem, change, severity)
 
 
@@ -139,7 +137,7 @@ def _check_advertised(brokers: List[Address], timeout: float) -> List[Finding]:
     return [
         finding(
             "wal.advertised",
-            "a broker advertises the address %s, which the data nodes can't reach: %s." % (named(broker), answers.get(broker, timed_out)),
+            "a broker advertises the address %s, which the data nodes can't reach: %s." % (_text_of(broker), answers.get(broker, timed_out)),
             "Set advertised.listeners of that broker to an address that the data nodes reach, or make %s known to their DNS." % broker[0],
         )
         for broker in brokers
@@ -165,11 +163,10 @@ def _check_obkv(table: Mapping[str, Any], timeout: float) -> WalResult:
     if parts.scheme not in ("http", "https") or not address[0]:
         problem = "%s is %r, which isn't an http:// address." % (PARAM_URL, without_login(url.partition("?")[0]))
         return WalResult(findings=[finding("wal.url", problem, "Set it to the obconfig_url of OceanBase's config server.")])
-    result = WalResult(place="Obkv %s" % named(address))
     try:
         connection.reach(*address, timeout).close()
     except Broken as broken:
         rule = "wal.name" if broken.step is RequestStep.NAME else "wal.connect"
-        problem = "OceanBase's config server %s (%s) can't be reached: %s." % (named(address), PARAM_URL, broken)
-        result.findings.append(finding(rule, problem, "Start it, open its port in the firewalls, or correct %s." % PARAM_URL))
-    return result
+        problem = "OceanBase's config server %s (%s) can't be reached: %s." % (_text_of(address), PARAM_URL, broken)
+        return WalResult(findings=[finding(rule, problem, "Start it, open its port in the firewalls, or correct %s." % PARAM_URL)])
+    return WalResult()

@@ -21,37 +21,45 @@ LISTING = b"<ListBucketResult></ListBucketResult>"
 Reply = tuple[int, bytes, Mapping[str, str]]
 
 
-class Web(http.server.ThreadingHTTPServer):
-    """An HTTP server. `reply` builds the response from the request's method, path, headers and body."""
+class _Server(http.server.ThreadingHTTPServer):
+    """A server on a free port that runs until the end of its `with` block."""
 
-    daemon_threads = True
-
-    def __init__(self, reply: Callable[[str, str, Mapping[str, str], bytes], Reply]) -> None:
-        super().__init__(("127.0.0.1", 0), _Handler)
-        self.reply = reply
-        self.asked: list[str] = []
+    def __init__(self, handler: type[_QuietHandler]) -> None:
+        super().__init__(("127.0.0.1", 0), handler)
+        self.port = int(self.server_address[1])
+        self.address = "127.0.0.1:%d" % self.port
         threading.Thread(target=self.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
-
-    @property
-    def port(self) -> int:
-        return int(self.server_address[1])
-
-    def handle_error(self, request: Any, client_address: Any) -> None:
-        """Print all errors except TLS errors, which tests cause on purpose with untrusted certificates."""
-        if not isinstance(sys.exc_info()[1], ssl.SSLError):
-            super().handle_error(request, client_address)
 
     def __exit__(self, *_exception: object) -> None:
         self.shutdown()
         self.server_close()
 
 
-class _Handler(http.server.BaseHTTPRequestHandler):
+class _QuietHandler(http.server.BaseHTTPRequestHandler):
+    def log_message(self, format: str, *args: Any) -> None:
+        """Don't log requests."""
+
+
+class Web(_Server):
+    """An HTTP server. `reply` builds the response from the request's method, path, headers and body. `methods`: one for each request so far."""
+
+    def __init__(self, reply: Callable[[str, str, Mapping[str, str], bytes], Reply]) -> None:
+        self.reply = reply
+        self.methods: list[str] = []
+        super().__init__(_Handler)
+
+    def handle_error(self, request: Any, client_address: Any) -> None:
+        """Print all errors except TLS errors, which tests cause on purpose with untrusted certificates."""
+        if not isinstance(sys.exc_info()[1], ssl.SSLError):
+            super().handle_error(request, client_address)
+
+
+class _Handler(_QuietHandler):
     server: Web
 
     def _serve(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
-        self.server.asked.append("%s %s" % (self.command, self.path))
+        self.server.methods.append(self.command)
         status, content, headers = self.server.reply(self.command, self.path, {k.lower(): v for k, v in self.headers.items()}, body)
         self.send_response_only(status)
         for name, value in {"Date": self.date_time_string(), "Content-Length": str(len(content)), **headers}.items():
@@ -60,9 +68,6 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(content)
 
     do_GET = do_PUT = do_DELETE = _serve
-
-    def log_message(self, format: str, *args: Any) -> None:
-        """Don't log requests."""
 
 
 def error(status: int, code: str, more: str = "", **headers: str) -> Callable[..., Reply]:
@@ -126,27 +131,16 @@ def secure(pem: pathlib.Path, reply: Callable[..., Reply], ciphers: str = "") ->
         yield web
 
 
-class ForwardProxy(http.server.ThreadingHTTPServer):
+class ForwardProxy(_Server):
     """Connects every request to `port` on this machine, whatever host it names, and records the request lines. `status`: the answer to CONNECT."""
 
-    daemon_threads = True
-
     def __init__(self, port: int, status: int = 200) -> None:
-        super().__init__(("127.0.0.1", 0), _ProxyHandler)
         self.target, self.status = port, status
         self.requests: list[tuple[str, str]] = []
-        threading.Thread(target=self.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
-
-    @property
-    def address(self) -> str:
-        return "127.0.0.1:%d" % self.server_address[1]
-
-    def __exit__(self, *_exception: object) -> None:
-        self.shutdown()
-        self.server_close()
+        super().__init__(_ProxyHandler)
 
 
-class _ProxyHandler(http.server.BaseHTTPRequestHandler):
+class _ProxyHandler(_QuietHandler):
     server: ForwardProxy
     # The body of a request has to stay in the socket.
     rbufsize = 0
@@ -175,9 +169,6 @@ class _ProxyHandler(http.server.BaseHTTPRequestHandler):
             response_thread.join()
         self.close_connection = True
 
-    def log_message(self, format: str, *args: Any) -> None:
-        """Don't log requests."""
-
 
 def _copy(source: socket.socket, target: socket.socket) -> None:
     with contextlib.suppress(OSError):
@@ -197,23 +188,16 @@ class Oss:
     def __call__(self, method: str, path: str, headers: Mapping[str, str], body: bytes) -> Reply:
         self.hosts.add(headers["host"])
         key = path.split("?")[0][1:]
-        text = "%s\n%s\n%s\n%s\n/%s/%s" % (
-            method,
-            headers.get("content-md5", ""),
-            headers.get("content-type", ""),
-            headers["date"],
-            self.bucket,
-            key,
-        )
+        text = "\n".join([method, headers.get("content-md5", ""), headers.get("content-type", ""), headers["date"], "/%s/%s" % (self.bucket, key)])
         signature = base64.b64encode(hmac.new(self.key_secret.encode(), text.encode(), hashlib.sha1).digest()).decode()
         name, _, sent_signature = headers["authorization"].partition(" ")[2].partition(":")
         if name != self.key_id:
             return error(403, "InvalidAccessKeyId")()
         if sent_signature != signature:
             return error(403, "SignatureDoesNotMatch")()
-        return self._do(method, key, body)
+        return self._carry_out(method, key, body)
 
-    def _do(self, method: str, key: str, body: bytes) -> Reply:
+    def _carry_out(self, method: str, key: str, body: bytes) -> Reply:
         if method == "PUT":
             self.objects[key] = body
         if method == "DELETE":

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import pathlib
-from typing import Any
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.storage import directory_checks
@@ -38,13 +38,7 @@ def test_a_file_in_the_directory_path_is_reported(tmp_path: pathlib.Path) -> Non
 def test_a_full_or_read_only_file_system_is_reported(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, free: int, flags: int, rule: str
 ) -> None:
-    class State:
-        f_bavail, f_frsize, f_flag = free, 4096, flags
-
-    def statvfs(_path: Any) -> State:
-        return State()
-
-    monkeypatch.setattr(directory_checks.os, "statvfs", statvfs)
+    monkeypatch.setattr(directory_checks.os, "statvfs", lambda _path: SimpleNamespace(f_bavail=free, f_frsize=4096, f_flag=flags))
     assert finding_rules(tmp_path, write_mounts(tmp_path, "/ ext4")) == [rule]
 
 

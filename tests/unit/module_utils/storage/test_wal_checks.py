@@ -41,7 +41,7 @@ def test_a_working_broker_passes_and_only_horaedb_topics_are_listed(broker: Brok
     broker.topics = ["wal_data_0", "manifest_meta_12", "wal_data_x", "my_wal_data_0", "orders"]
     result = attempt(kafka_wal(broker.name), TIMEOUT)
     assert (rules_and_severities(result), result.topics) == ([], ["manifest_meta_12", "wal_data_0"])
-    assert result.place == "Kafka %s" % broker.name
+    assert place_of(kafka_wal(broker.name)) == "Kafka %s" % broker.name
 
 
 @pytest.mark.skipif(not can_run(), reason="lab/kafka.py found no JVM")
@@ -165,8 +165,8 @@ class TestOceanBase:
             url = "http://127.0.0.1:%d/services?Action=ObRootServiceInfo&User_ID=canary" % web.port
             wal = {"type": "Obkv", "obkv": {"param_url": url, "password": "canary"}}
             result = attempt(wal, TIMEOUT)
-            assert (rules_and_severities(result), result.topics, result.place) == ([], None, "Obkv 127.0.0.1:%d" % web.port)
-            assert "canary" not in place_of(wal)
+            assert (rules_and_severities(result), result.topics) == ([], None)
+            assert place_of(wal) == "Obkv http://%s/services" % web.address
 
     def test_a_config_server_that_is_down_is_reported(self) -> None:
         with refused() as port:
