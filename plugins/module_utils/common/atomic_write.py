@@ -9,13 +9,9 @@ from __future__ import annotations
 import contextlib
 import os
 import tempfile
-from typing import IO, Callable, Iterator, Tuple
+from typing import IO, Callable, Iterator, Optional, Tuple
 
 _PREFIX = ".new-"
-
-
-def _keep_mode(temporary: str) -> None:
-    """Keep the mode of the new file, which only its owner can read."""
 
 
 def beside(path: str) -> str:
@@ -28,8 +24,8 @@ def beside(path: str) -> str:
 
 # Ansible's atomic_move() creates a new file with the umask's permissions before it sets the mode. These files may contain secrets.
 @contextlib.contextmanager
-def replacing(path: str, prepare: Callable[[str], None] = _keep_mode) -> Iterator[IO[bytes]]:
-    """Yield a stream, and move its file to `path` once all of it is on the disk. `prepare` sets owner and mode before the move."""
+def replacing(path: str, prepare: Optional[Callable[[str], None]] = None) -> Iterator[IO[bytes]]:
+    """Yield a stream, and move its file to `path` once all of it is on the disk. Its mode is 0600, unless `prepare` changes it before the move."""
     temporary = beside(path)
     with contextlib.suppress(FileNotFoundError):
         os.unlink(temporary)
@@ -40,7 +36,8 @@ def replacing(path: str, prepare: Callable[[str], None] = _keep_mode) -> Iterato
             stream.flush()
             # Without this, a power cut could leave an empty file under the final name, because the rename may reach the disk before the data.
             os.fsync(stream.fileno())
-        prepare(temporary)
+        if prepare:
+            prepare(temporary)
         os.replace(temporary, path)
     except Exception:
         os.unlink(temporary)
