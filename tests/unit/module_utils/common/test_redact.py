@@ -38,9 +38,16 @@ def test_values_of_secret_keys_are_masked(line: str) -> None:
     assert masked.startswith("before = 1\n") and masked.endswith("\nafter = 2")
 
 
-def test_fields_next_to_a_secret_in_rust_debug_output_are_kept() -> None:
-    masked = Redactor().mask('S3Options { key_secret: "ca\\"nary", endpoint: "http://192.0.2.1" }')
-    assert masked == 'S3Options { key_secret: "********", endpoint: "http://192.0.2.1" }'
+@pytest.mark.parametrize(
+    ("line", "secret"),
+    [
+        ('password = "x"', "x"),
+        ('S3Options { key_secret: "ca\\"nary", endpoint: "http://192.0.2.1" }', 'ca\\"nary'),
+        ('Handle sql query begin, ctx:Context { timeout: None, authorization: Some("Basic YXBwOmNhbmFyeQ==") }, sql:SELECT 1', "Basic YXBwOmNhbmFyeQ=="),
+    ],
+)
+def test_the_quotes_and_the_text_around_a_secret_are_kept(line: str, secret: str) -> None:
+    assert Redactor().mask(line) == line.replace(secret, "********")
 
 
 @pytest.mark.parametrize("line", ['endpoint = "http://192.0.2.1"', "see http://a/b or x@y", "the password is wrong", "lease = '3s'", "keyed = 1"])
@@ -53,10 +60,6 @@ def test_the_login_in_a_url_is_masked(login: str) -> None:
     """The name of a proxy variable doesn't suggest a secret, but its password must not appear in a diff or a log."""
     masked = Redactor().mask('A="1"\nHTTPS_PROXY="http://%s@proxy:3128"\nB="2"\n' % login)
     assert "nary" not in masked and masked.startswith('A="1"\nHTTPS_PROXY="http://') and masked.endswith('\nB="2"\n')
-
-
-def test_quotes_are_kept() -> None:
-    assert Redactor().mask('password = "x"') == 'password = "********"'
 
 
 def test_named_secrets_are_masked_anywhere_even_if_escaped() -> None:
@@ -82,8 +85,3 @@ def test_masking_a_tree_hides_secrets_and_keeps_its_structure() -> None:
     masked = {"store": {"key_secret": MASK, "bucket": "b"}, "limits": ["password=" + MASK, 7], "passwords": MASK, "token": "", "port": 1}
     assert Redactor().mask_tree(tree) == masked
     assert list(secrets_in(tree)) == ["canary", "canary", ""]
-
-
-def test_the_authorization_in_a_horaedb_log_is_masked() -> None:
-    line = 'Handle sql query begin, ctx:Context { timeout: None, authorization: Some("Basic YXBwOmNhbmFyeQ==") }, sql:SELECT 1'
-    assert Redactor().mask(line) == line.replace("Basic YXBwOmNhbmFyeQ==", MASK)
