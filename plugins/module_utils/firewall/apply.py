@@ -12,7 +12,6 @@ from __future__ import annotations
 import ipaddress
 import json
 import socket
-import sys
 from dataclasses import dataclass, replace
 from typing import Any, Dict, Iterator, List, Mapping, Sequence, Tuple
 
@@ -21,6 +20,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.changes i
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.places import FOLDER, NFT, OWN_ADDRESSES, RECORD
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.rules import Ruleset
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.preconditions import parse_endpoint
 
 _ESTABLISHED = "01"
 
@@ -128,16 +128,10 @@ def open_connections(host: Host) -> Iterator[Tuple[str, int]]:
     for table in ("tcp", "tcp6"):
         for line in (host.read("/proc/net/" + table) or b"").decode().splitlines()[1:]:
             _number, local, remote, state = line.split()[:4]
-            source, target = _address(remote), _address(local)
+            source, _source_port = parse_endpoint(remote)
+            target, port = parse_endpoint(local)
             if state == _ESTABLISHED and source != target and not ipaddress.ip_address(source).is_loopback:
-                yield source, int(local.partition(":")[2], 16)
-
-
-def _address(endpoint: str) -> str:
-    """Parse an address of /proc/net/tcp, which consists of 32-bit words in the host's byte order."""
-    digits = endpoint.partition(":")[0]
-    address = ipaddress.ip_address(b"".join(int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)))
-    return str(getattr(address, "ipv4_mapped", None) or address)
+                yield source, port
 
 
 def read_record(changes: Changes) -> Record:

@@ -15,6 +15,7 @@ from __future__ import annotations
 import json
 import posixpath
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, Callable, Dict, Iterator, List, Mapping, NoReturn, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
@@ -40,16 +41,16 @@ _INTERVAL = 0.2
 
 
 class RolledBack(Failure):
-    """The new generation didn't get ready. `back`: whether the previous one runs again."""
+    """The new generation didn't get ready. `is_restored`: whether the previous one runs again."""
 
     kind = "daemon.rolled_back"
 
-    def __init__(self, message: str, back: bool) -> None:
+    def __init__(self, message: str, is_restored: bool) -> None:
         super().__init__(message)
-        self.back = back
+        self.is_restored = is_restored
 
     def fields(self) -> Dict[str, Any]:
-        return {"rolled_back": self.back}
+        return {"rolled_back": self.is_restored}
 
 
 @dataclass(frozen=True)
@@ -106,7 +107,7 @@ class Transaction:
             StepKind.STAGE: self._stage,
             StepKind.CORRECT_FILE: self._correct_file,
             StepKind.CREATE_LINK: self._create_link,
-            StepKind.LINK_STAGED: self._link_staged,
+            StepKind.LINK_STAGED: partial(self._link_generation, "staged"),
             StepKind.UNLINK_STAGED: self._unlink_staged,
             StepKind.WAIT_FOR_MIN_AGE: self._wait_for_min_age,
             StepKind.WRITE_UNIT: self._write_unit,
@@ -183,7 +184,7 @@ class Transaction:
                 self._place_binary(scratch, self.desired.binary)
             self.version = verify.version(self.host, self.desired, scratch)
             if not self.downgrade:
-                verify.not_older(self.desired.name, self.version, self._version_in_use())
+                verify.refuse_downgrade(self.desired.name, self.version, self._version_in_use())
             verify.unit(self.host, self.desired, scratch)
             verify.checks(self.host, self.desired, scratch)
             self._write_manifest(scratch)
@@ -197,7 +198,7 @@ class Transaction:
     def _version_in_use(self) -> str:
         if self.host_state.current is None:
             return ""
-        return str(inspect.manifest(self.host, self.desired.layout.generation(self.host_state.current)).get("version", ""))
+        return inspect.recorded_version(self.host, self.desired.layout.generation(self.host_state.current))
 
     def _correct_file(self, name: str) -> None:
         damage = next(d for d in self.host_state.damage if d.name == name)
@@ -234,18 +235,14 @@ class Transaction:
         binary, image = self.desired.binary, self.desired.image
         stat = self.host.stat(posixpath.join(directory, binary.name)) if binary else None
         if image or stat:
-            recorded_version = str(inspect.manifest(self.host, directory).get("version", ""))
             # If the manifest was lost, read the version again, because it is needed to detect a downgrade.
-            self.version = self.version or recorded_version or verify.version(self.host, self.desired, directory)
+            self.version = self.version or inspect.recorded_version(self.host, directory) or verify.version(self.host, self.desired, directory)
             manifest.update(version=self.version)
         if binary and stat:
             manifest.update(program=binary.name, sha256=binary.sha256, binary=inspect.identity(stat))
         if image:
             manifest.update(engine=image.engine, image=image.reference)
         self.host.write(posixpath.join(directory, MANIFEST), json.dumps(manifest).encode(), TEXT_MODE, self.desired.group)
-
-    def _link_staged(self, generation: str) -> None:
-        self._link_generation("staged", generation)
 
     def _unlink_staged(self, _arg: str) -> None:
         self.host.remove(self.desired.layout.link("staged"))
@@ -281,9 +278,9 @@ class Transaction:
         self._systemctl("enable", "--quiet", "--no-reload")
 
     def _restart(self, verb: str) -> None:
-        if self.before_restart and verb == "restart":
-            self.before_restart(self.host)
         if verb == "restart":
+            if self.before_restart:
+                self.before_restart(self.host)
             refuse_an_orphan(self.host, self.desired.layout)
         elif self.start_after:
             self._missing_service = wait(self.start_after.poll, self.limits.ready, _INTERVAL, clock=self.host).missing or ""

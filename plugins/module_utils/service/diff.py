@@ -62,7 +62,7 @@ def _text(path: str, before: Optional[bytes], after: bytes, redactor: Redactor) 
     old, new = redactor.mask((before or b"").decode(errors="replace")), redactor.mask(after.decode(errors="replace"))
     if old == new and before is not None and before != after:
         new += _HIDDEN
-    return {"before_header": path, "after_header": path, "before": old, "after": new}
+    return _entry(path, old, new)
 
 
 def _program_entries(host: Host, desired: Desired, base: Optional[str]) -> List[Dict[str, str]]:
@@ -85,10 +85,10 @@ def _service(desired: Desired, host_state: ServiceFacts, kinds: Set[StepKind]) -
         staged = desired.generation
     elif kinds & {StepKind.MAKE_CURRENT, StepKind.UNLINK_STAGED}:
         staged = None
-    return [_entry(desired.layout.service, running + _waiting(host_state.staged), after + _waiting(staged))]
+    return [_entry(desired.layout.service, running + _staged_note(host_state.staged), after + _staged_note(staged))]
 
 
-def _waiting(generation: Optional[str]) -> str:
+def _staged_note(generation: Optional[str]) -> str:
     return "; the next restart uses %s\n" % generation if generation else "\n"
 
 

@@ -264,12 +264,10 @@ class TargetHost:
 
     def _change_user(self, user: str, group: str) -> Optional[Callable[[], None]]:
         """Return a function that changes the current process's user and groups, or None if one of them doesn't exist."""
-        gid = self.gid(group)
         try:
             entry = pwd.getpwnam(user)
+            gid = grp.getgrnam(group).gr_gid
         except KeyError:
-            return None
-        if gid is None:
             return None
         groups = os.getgrouplist(user, entry.pw_gid)
 

@@ -69,7 +69,7 @@ def installed(host: HostReader, layout: Layout) -> ServiceFacts:
         current=current,
         previous=previous,
         staged=staged,
-        generations=tuple(sorted(generations, key=lambda name: _changed(host, layout.generation(name)))),
+        generations=tuple(sorted(generations, key=lambda name: _mtime(host, layout.generation(name)))),
         distrusted=(host.read(layout.distrusted) or b"").decode(errors="replace"),
     )
 
@@ -113,6 +113,11 @@ def recorded(host: HostReader, layout: Layout) -> Dict[str, List[str]]:
 
 def manifest(host: HostReader, directory: str) -> Mapping[str, Any]:
     return _parse_json(host.read(posixpath.join(directory, MANIFEST)))
+
+
+def recorded_version(host: HostReader, directory: str) -> str:
+    """Return the version output in a generation's manifest; empty if there is none."""
+    return str(manifest(host, directory).get("version", ""))
 
 
 def differences(host: HostReader, desired: Desired, generation: Optional[str]) -> List[str]:
@@ -160,7 +165,7 @@ def _leftovers(host: HostReader, directory: str) -> Tuple[str, ...]:
     return tuple(posixpath.join(directory, name) for name in host.names(directory) if name.startswith("."))
 
 
-def _changed(host: HostReader, path: str) -> int:
+def _mtime(host: HostReader, path: str) -> int:
     stat = host.stat(path)
     return stat.mtime_ns if stat else 0
 

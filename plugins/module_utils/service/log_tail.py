@@ -66,8 +66,8 @@ def excerpt(text: str, lines: int, mask: Callable[[str], str] = str) -> str:
     first_indexes: Dict[str, int] = {}
     for index, record in enumerate(records):
         message = _message_of(record)
-        if message and _NUMBERS.sub("#", message) not in first_indexes:
-            first_indexes[_NUMBERS.sub("#", message)] = index
+        if message:
+            first_indexes.setdefault(_NUMBERS.sub("#", message), index)
     indexes = sorted(first_indexes.values())
     chosen = [index for index in indexes if records[index].level >= _ERROR] or [index for index in indexes if records[index].level]
     chosen = sorted(chosen, key=lambda index: -records[index].level)[:lines]
@@ -80,7 +80,7 @@ def excerpt(text: str, lines: int, mask: Callable[[str], str] = str) -> str:
 def _records(text: str) -> List[_Record]:
     records: List[_Record] = []
     for line in text.splitlines():
-        record = _started(line)
+        record = _record_starting_with(line)
         if record:
             records.append(record)
         elif records:
@@ -90,7 +90,7 @@ def _records(text: str) -> List[_Record]:
     return records
 
 
-def _started(line: str) -> Optional[_Record]:
+def _record_starting_with(line: str) -> Optional[_Record]:
     match = _HORAEDB.match(line) or _HORAEMETA.match(line)
     if match:
         level = _LEVELS.get(match.group("level").lower(), _OTHER)

@@ -137,12 +137,12 @@ ACTIVATION = frozenset(
 )
 
 
-def stale(desired: Desired, host_state: ServiceFacts) -> bool:
+def is_stale(desired: Desired, host_state: ServiceFacts) -> bool:
     """Return True if the process needs a restart to match the desired state."""
-    return host_state.service.up and (host_state.service.running != desired.generation or not host_state.trusted or edited(desired, host_state))
+    return host_state.service.up and (host_state.service.running != desired.generation or not host_state.trusted or has_edited_files(desired, host_state))
 
 
-def edited(desired: Desired, host_state: ServiceFacts) -> bool:
+def has_edited_files(desired: Desired, host_state: ServiceFacts) -> bool:
     """Return True if files were edited by hand that the process reads at its start. It may have been restarted since."""
     unit_edited = host_state.unit is not None and host_state.unit != desired.unit and generation_of(host_state.unit) == desired.generation
     return unit_edited or any(d.kind == "edited" for d in host_state.damage)
@@ -179,7 +179,7 @@ def _generation_steps(desired: Desired, host_state: ServiceFacts) -> List[Step]:
         steps.append(Step(StepKind.STAGE, "stage generation %s" % desired.generation))
     else:
         # Record this before the correction. After an interruption nothing else would show that the process may have read the edited file.
-        if edited(desired, host_state) and host_state.service.running == desired.generation and host_state.trusted:
+        if has_edited_files(desired, host_state) and host_state.service.running == desired.generation and host_state.trusted:
             steps.append(Step(StepKind.MARK_STALE, "note that the running process may have read a file edited by hand"))
         steps += [Step(StepKind.CORRECT_FILE, "%s %s" % (_verb(d), posixpath.join(desired.directory, d.name)), d.name) for d in host_state.damage]
     return steps + [Step(StepKind.CREATE_LINK, "link %s" % path, path) for path in host_state.links]
@@ -196,7 +196,7 @@ def _service_steps(desired: Desired, host_state: ServiceFacts, state: str, force
 
     if not service.up:
         return in_place + [Step(StepKind.RESTART, "start %s" % desired.layout.service, "start")] + ready
-    if stale(desired, host_state) or (force and state == RESTARTED):
+    if is_stale(desired, host_state) or (force and state == RESTARTED):
         if state == RESTARTED:
             age = Step(StepKind.WAIT_FOR_MIN_AGE, "wait until the process is old enough to be restarted")
             return [age] + in_place + [Step(StepKind.RESTART, "restart %s" % desired.layout.service, "restart")] + ready

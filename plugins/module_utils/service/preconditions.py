@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from typing import Dict, List, NamedTuple, Sequence, Set
+import sys
+from typing import Dict, List, NamedTuple, Sequence, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ServiceFacts
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout, Refused, generation_of
 
 _LISTEN = "0A"
+_WILDCARDS = ("0.0.0.0", "::", "")
 _SOCKET = re.compile(r"socket:\[(\d+)\]\Z")
 
 
@@ -24,20 +26,26 @@ class Listener(NamedTuple):
     inode: str
 
 
+def parse_endpoint(text: str) -> Tuple[str, int]:
+    """Parse an address and a port of /proc/net/tcp or tcp6. The address consists of 32-bit words in the host's byte order."""
+    digits, _colon, port = text.partition(":")
+    address = ipaddress.ip_address(b"".join(int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)))
+    return str(getattr(address, "ipv4_mapped", None) or address), int(port, 16)
+
+
 def listeners(table: str) -> List[Listener]:
     """Return the listening sockets in /proc/net/tcp or tcp6."""
     sockets = []
     for line in table.splitlines()[1:]:
         fields = line.split()
         if len(fields) > 9 and fields[3] == _LISTEN:
-            address, port = fields[1].rsplit(":", 1)
-            sockets.append(Listener(_address(address), int(port, 16), fields[9]))
+            sockets.append(Listener(*parse_endpoint(fields[1]), fields[9]))
     return sockets
 
 
 def overlap(bind: str, other: str) -> bool:
     """Return True if two sockets with these addresses can't use the same port."""
-    return bind == other or _is_wildcard(bind) or _is_wildcard(other)
+    return bind == other or bind in _WILDCARDS or other in _WILDCARDS
 
 
 def space(host: Host, needed_space: Dict[str, int]) -> None:
@@ -97,19 +105,6 @@ def _sockets(host: Host, pid: str, inodes: Set[str]) -> Dict[str, str]:
         return {}
     name = (host.read("/proc/%s/comm" % pid) or b"?").decode(errors="replace").strip()
     return dict.fromkeys(held_here, "pid %s (%s)" % (pid, name))
-
-
-def _address(text: str) -> str:
-    """Convert an address from the kernel's little-endian words of 32 bits."""
-    raw = bytes.fromhex(text)
-    swapped = b"".join(raw[i : i + 4][::-1] for i in range(0, len(raw), 4))
-    address = ipaddress.ip_address(swapped)
-    mapped = getattr(address, "ipv4_mapped", None)
-    return str(mapped or address)
-
-
-def _is_wildcard(address: str) -> bool:
-    return address in ("0.0.0.0", "::", "")
 
 
 def _format_size(size: int) -> str:

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import posixpath
-from typing import Any, Callable, Dict, List, Mapping, Optional, Tuple
+from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, plan
@@ -21,7 +21,7 @@ _STOPPED_INTERVAL = 0.3
 # Seconds. After the same silence during a restart, the leadership is moved.
 _SLOW_STOP = 4.0
 
-_NOTHING: Dict[str, Any] = {
+_EMPTY_RESULT: Dict[str, Any] = {
     "changed": False,
     "generation": None,
     "running": None,
@@ -66,7 +66,7 @@ def activate(host: Host, options: Mapping[str, Any], generation: str, check_mode
 def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mode: bool, with_diff: bool) -> Dict[str, Any]:
     host_state = inspect.read_facts(host, desired)
     steps = plan.plan(desired, host_state, options["state"], options["force"], options["keep"])
-    packages = _packages(host, options)
+    packages = _missing_packages(host, options)
     if not steps and not packages:
         return outcome(host, desired, host_state, steps)
 
@@ -76,7 +76,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
 
     preconditions.refuse_foreign_unit(host, desired.layout, host_state)
     lacks_binary = _lacks_binary(desired, host_state) and not host_state.same_binary
-    _refuse(host, options, desired, host_state, steps, lacks_binary)
+    _check_preconditions(host, options, desired, host_state, steps, lacks_binary)
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
     result = {"diff": diff.diff(host, desired, host_state, steps, redactor)} if with_diff else {}
     if check_mode:
@@ -88,7 +88,7 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     if not host_state.image and options["image"].get("archive") and not options["image"].get("path"):
         needs.append("image")
     if needs:
-        return dict(_NOTHING, needs=needs, packages=packages)
+        return dict(_EMPTY_RESULT, needs=needs, packages=packages)
     first_run = dict(_carry_out(host, options, desired, host_state, steps, redactor), **result)
     if not any(step.kind is StepKind.LINK_STAGED for step in steps) or first_run["running"] is not None:
         return first_run
@@ -155,7 +155,7 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
         raise Refused("%s isn't deployed on this host, so there is nothing to restart. Run horaedb.cluster.site." % layout.service)
     service = inspect.service(host, layout)
     steps = remove.rerun_plan(layout, service)
-    result = dict(_NOTHING, changed=True, steps=[step.description for step in steps], running=generation, generation=generation)
+    result = dict(_EMPTY_RESULT, changed=True, steps=[step.description for step in steps], running=generation, generation=generation)
     if check_mode:
         return result
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])
@@ -194,7 +194,7 @@ def _stop_or_remove(host: Host, options: Mapping[str, Any], check_mode: bool, wi
         if protected:
             _wait_stopped(host, layout, lambda: _until_protected(options["protection"]), options["ready_timeout"])
     running = service.running if check_mode or not steps else None
-    result = dict(_NOTHING, changed=bool(steps), steps=[step.description for step in steps], running=running)
+    result = dict(_EMPTY_RESULT, changed=bool(steps), steps=[step.description for step in steps], running=running)
     if options["state"] == "absent" and not check_mode:
         result["kept"] = remove.kept_directories(host, layout, service_spec.links_of(options))
     if with_diff and steps:
@@ -232,19 +232,18 @@ def _wait_stopped(host: Host, layout: Layout, new_wait: Callable[[], Any], timeo
 
 def outcome(host: HostReader, desired: Desired, host_state: ServiceFacts, steps: Tuple[Step, ...]) -> Dict[str, Any]:
     """Return the module's result for the present state of the host."""
-    manifest = inspect.manifest(host, desired.directory)
     return dict(
-        _NOTHING,
+        _EMPTY_RESULT,
         changed=bool(steps),
         generation=desired.generation,
         running=host_state.service.running,
         current=host_state.current,
         previous=host_state.previous,
         staged=host_state.staged,
-        stale=plan.stale(desired, host_state),
+        stale=plan.is_stale(desired, host_state),
         differs=inspect.differences(host, desired, host_state.current),
         damaged=bool(host_state.damage) or not host_state.image,
-        version=str(manifest.get("version", "")),
+        version=inspect.recorded_version(host, desired.directory),
         before=_in_use(host, desired, host_state),
         after=_in_use(host, desired, host_state),
     )
@@ -254,19 +253,17 @@ def _in_use(host: HostReader, desired: Desired, host_state: ServiceFacts) -> Dic
     """Return the last generation that was ready, and the version output of its binary. Empty if there is none."""
     if host_state.current is None:
         return {}
-    manifest = inspect.manifest(host, desired.layout.generation(host_state.current))
-    return {"generation": host_state.current, "version": str(manifest.get("version", ""))}
+    return {"generation": host_state.current, "version": inspect.recorded_version(host, desired.layout.generation(host_state.current))}
 
 
-def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state: ServiceFacts, steps: Tuple[Step, ...], lacks_binary: bool) -> None:
+def _check_preconditions(host: Host, options: Mapping[str, Any], desired: Desired, host_state: ServiceFacts, steps: Sequence[Step], lacks_binary: bool) -> None:
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import preconditions
-    from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import not_older
+    from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import refuse_downgrade
 
     kinds = {step.kind for step in steps}
     # A new generation is tested and compared when it is staged.
     if not options["downgrade"] and desired.generation in host_state.generations:
-        manifest = inspect.manifest(host, desired.directory)
-        not_older(desired.name, str(manifest.get("version", "")), str(_in_use(host, desired, host_state).get("version", "")))
+        refuse_downgrade(desired.name, inspect.recorded_version(host, desired.directory), str(_in_use(host, desired, host_state).get("version", "")))
     # A staged generation may be started when the daemon is already stopped. It is then too late to refuse.
     needed_space = dict.fromkeys(options["paths"], options["space"]) if kinds & {StepKind.RESTART, StepKind.LINK_STAGED} else {}
     if StepKind.STAGE in kinds or host_state.damage:
@@ -276,7 +273,7 @@ def _refuse(host: Host, options: Mapping[str, Any], desired: Desired, host_state
         preconditions.ports(host, options["ports"], options["bind"])
 
 
-def _packages(host: Host, options: Mapping[str, Any]) -> List[str]:
+def _missing_packages(host: Host, options: Mapping[str, Any]) -> List[str]:
     """Return the packages to install.
 
     If several packages provide the same path, return only the first: the others are for releases in which the first doesn't provide it.
@@ -295,7 +292,7 @@ def _lacks_binary(desired: Desired, host_state: ServiceFacts) -> bool:
     return desired.generation not in host_state.generations or any(d.name == name and d.kind != "attributes" for d in host_state.damage)
 
 
-def _verbs(steps: Tuple[Step, ...]) -> List[str]:
+def _verbs(steps: Sequence[Step]) -> List[str]:
     return [step.arg for step in steps if step.kind is StepKind.RESTART]
 
 

@@ -55,9 +55,9 @@ def _checked_version(desired: Desired, output: str, command: Sequence[str]) -> s
     return output
 
 
-def not_older(name: str, version_: str, in_use: str) -> None:
+def refuse_downgrade(name: str, new_version: str, version_in_use: str) -> None:
     """Raise Refused for a downgrade. Versions without a number can't be compared and are accepted."""
-    new, old = _NUMBERS.search(version_), _NUMBERS.search(in_use)
+    new, old = _NUMBERS.search(new_version), _NUMBERS.search(version_in_use)
     if new and old and tuple(map(int, new.groups())) < tuple(map(int, old.groups())):
         raise Refused(
             "the new binary of %s is %s, and %s is in use on this host: an older version may not understand the data. Nothing was switched. "
@@ -70,8 +70,7 @@ def explain(result: CommandResult, path: str, noexec: Callable[[str], bool], mac
     output = result.output.replace(posixpath.dirname(path) + "/", "")
     newer = _NEWER_LIBC.search(output)
     if newer:
-        required_version = newer.group(1)
-        return "%s. It was built for a newer system (%s) than this one: use a binary built on this release or an older one." % (output, required_version)
+        return "%s. It was built for a newer system (%s) than this one: use a binary built on this release or an older one." % (output, newer.group(1))
     library = _NO_LIBRARY.search(output)
     if library:
         return "%s. Install the package that has %s, or use a binary that doesn't need it." % (output, library.group(1))

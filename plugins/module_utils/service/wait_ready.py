@@ -18,8 +18,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan impor
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout
 
 # Seconds. Most daemons are ready either soon after their start or much later, so the interval grows.
-_SOONEST = 0.05
-_INTERVAL = 0.3
+_MIN_INTERVAL = 0.05
+_MAX_INTERVAL = 0.3
 # Seconds. Without a condition to wait for, a process that still runs after this time has read its files and opened its ports.
 _SETTLED = 1.5
 # Seconds. systemd shows the old state until it begins the job. After this time, the state `failed` belongs to the new process.
@@ -46,7 +46,7 @@ class Watch:
         self._before = read_service(host, layout)
         stat = host.stat(log) if log else None
         self._offset = stat.size if stat else 0
-        self._dying = ""
+        self._crash_output = ""
 
     def until_ready(self, generation: str, until: Optional[Wait], timeout: float, crashes: int, restarted: bool) -> None:
         """Wait until the service is ready. Raises NotReady. `restarted`: ignore the process that ran before."""
@@ -62,37 +62,37 @@ class Watch:
             base = base if service.restarts >= base else 0
             # Keep these now: after the next start systemd has no cause of death, and the new output hides the output of the crash.
             if fresh and not service.up and service.died_of:
-                dead, crash_output = service, self._written()
+                dead, crash_output = service, self._new_output()
             if fresh and crashes and service.restarts - base >= crashes:
-                self._dying = crash_output
+                self._crash_output = crash_output
                 unready = "; " + missing if missing and until else ""
                 raise NotReady("the process died %d times in %.0f s (%s)%s" % (service.restarts - base, elapsed, _exit_reason(dead or service), unready))
             # Check even if there is no process, because its shards may need protection.
-            missing = until.poll(elapsed) if until else self._young(service)
-            problem = _state(service, generation, fresh) or missing
+            missing = until.poll(elapsed) if until else self._age_problem(service)
+            problem = _state_problem(service, generation, fresh) or missing
             if problem is None:
                 return
             if elapsed >= timeout:
                 raise NotReady("it was not ready within %g s: %s%s" % (timeout, problem, "; it died of " + service.died_of if service.died_of else ""))
-            self._host.sleep(min(_INTERVAL, max(_SOONEST, elapsed / 4)))
+            self._host.sleep(min(_MAX_INTERVAL, max(_MIN_INTERVAL, elapsed / 4)))
 
     def log_tail(self, lines: int) -> str:
         """Return the reason from the daemon's log, without secrets. If the daemon wrote nothing, use systemd's log."""
-        text = self._dying or self._written()
+        text = self._crash_output or self._new_output()
         if not text.strip():
             text = self._host.run(
                 ["journalctl", "--unit=" + self._layout.service, "--lines=%d" % lines, "--output=cat", "--no-pager"], 20
             ).out
         return excerpt(text, lines, self._redactor.mask)
 
-    def _written(self) -> str:
+    def _new_output(self) -> str:
         return self._host.tail(self._log, self._offset, _TAIL).decode(errors="replace") if self._log else ""
 
-    def _young(self, service: Service) -> Optional[str]:
+    def _age_problem(self, service: Service) -> Optional[str]:
         return None if service.started and self._host.monotonic() - service.started >= _SETTLED else "the process has only just been started"
 
 
-def _state(service: Service, generation: str, fresh: bool) -> Optional[str]:
+def _state_problem(service: Service, generation: str, fresh: bool) -> Optional[str]:
     if not fresh:
         return "the old process is still there"
     if not service.up:

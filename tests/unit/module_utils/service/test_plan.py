@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import List
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Damage, Service, ServiceFacts, plan, stale
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import Damage, Service, ServiceFacts, is_stale, plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import from_options
 
 from tests.unit.helpers.daemon_fakes import options
@@ -89,7 +89,7 @@ def test_force_only_affects_the_state_restarted() -> None:
     ],
 )
 def test_an_outdated_or_distrusted_process_is_stale(facts: ServiceFacts, expected: bool) -> None:
-    assert stale(DESIRED, facts) is expected
+    assert is_stale(DESIRED, facts) is expected
 
 
 def test_the_sysusers_file_is_written_first() -> None:

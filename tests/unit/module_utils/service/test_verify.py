@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import grp
 import os
 import pathlib
@@ -14,7 +15,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import verify
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CANNOT_RUN, TIMED_OUT, CommandResult, TargetHost
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, from_options
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import explain, not_older
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.verify import explain, refuse_downgrade
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.version import version_text
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.systemd_unit import service_unit
 
@@ -103,12 +104,8 @@ def test_a_program_that_hangs_is_killed_with_its_children(tmp_path: pathlib.Path
 )
 def test_versions_are_compared_by_their_numbers(new: str, old: str, older: bool) -> None:
     """2.10 is newer than 2.9, other numbers in the line are ignored, and an unknown version never counts as older."""
-    try:
-        not_older("tiny", new, old)
-    except Refused:
-        assert older
-    else:
-        assert not older
+    with pytest.raises(Refused) if older else contextlib.nullcontext():
+        refuse_downgrade("tiny", new, old)
 
 
 @pytest.mark.parametrize(
@@ -127,11 +124,10 @@ def test_a_build_without_a_version_is_identified_by_its_digest(version_output: s
     assert version_text(version_output, "0123456789abcdef") == expected
 
 
-def verify_unit_with_warning(tmp_path: pathlib.Path, line: str, message: str, status: int = 0) -> None:
-    """Verify a unit with one line from the operator, while systemd-analyze reports `words` for the line `about`."""
+def verify_unit_with_warning(host: FakeHost, line: str, message: str, status: int = 0) -> None:
+    """Verify a unit with one line from the operator, while systemd-analyze reports `message` for `line`."""
     text = service_unit("A daemon", "tiny", "tiny", "@dir@/tinyd", extra={"MemoryMax": "8GB"})
     number = text.splitlines().index(line) + 1
-    host = FakeHost(tmp_path)
     host.answers["systemd-analyze"] = CommandResult(status, "", "/opt/tiny/generations/.new-1/verify/tiny.service:%d: %s" % (number, message))
     verify.unit(host, from_options(options(unit=text)), "/opt/tiny/generations/.new-1")
 
@@ -139,17 +135,17 @@ def verify_unit_with_warning(tmp_path: pathlib.Path, line: str, message: str, st
 @pytest.mark.parametrize(
     "message", ["Invalid memory limit '8GB', ignoring: Invalid argument", "Unknown key 'MemoryMax' in section [Service], ignoring."]
 )
-def test_a_service_option_that_systemd_would_ignore_is_refused(tmp_path: pathlib.Path, message: str) -> None:
+def test_a_service_option_that_systemd_would_ignore_is_refused(host: FakeHost, message: str) -> None:
     """systemd-analyze exits with 0 in this case, so a wrong line in horaedb_service_options would silently have no effect."""
     with pytest.raises(Refused, match="would ignore MemoryMax=8GB .*, ignoring.* such as horaedb_service_options"):
-        verify_unit_with_warning(tmp_path, "MemoryMax=8GB", message)
+        verify_unit_with_warning(host, "MemoryMax=8GB", message)
 
 
 @pytest.mark.parametrize("status", [0, 1])
-def test_a_sandbox_setting_that_systemd_does_not_support_is_accepted(tmp_path: pathlib.Path, status: int) -> None:
+def test_a_sandbox_setting_that_systemd_does_not_support_is_accepted(host: FakeHost, status: int) -> None:
     """Otherwise nothing could be deployed on a host whose systemd is older than one of the sandbox settings."""
-    verify_unit_with_warning(tmp_path, "ProtectProc=invisible", "Unknown key 'ProtectProc' in section [Service], ignoring.", status)
+    verify_unit_with_warning(host, "ProtectProc=invisible", "Unknown key 'ProtectProc' in section [Service], ignoring.", status)
 
 
-def test_a_service_option_that_systemd_only_warns_about_is_accepted(tmp_path: pathlib.Path) -> None:
-    verify_unit_with_warning(tmp_path, "MemoryMax=8GB", "Special user nobody configured, this is not safe!")
+def test_a_service_option_that_systemd_only_warns_about_is_accepted(host: FakeHost) -> None:
+    verify_unit_with_warning(host, "MemoryMax=8GB", "Special user nobody configured, this is not safe!")
