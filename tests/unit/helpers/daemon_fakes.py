@@ -11,14 +11,16 @@ import errno
 import hashlib
 import os
 import pathlib
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any, Dict, List, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult, Stat, TargetHost
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.options import argument_spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, generation_of
 
 GROUPS = {"root": 0, "tiny": 600}
+PROGRAMS = ("program 1", "program 2")
 UNIT = """[Service]
 User=tiny
 Environment=HORAE_GENERATION=@generation@
@@ -31,11 +33,6 @@ WantedBy=multi-user.target
 
 class Killed(BaseException):
     """Raised to simulate kill -9 of the module."""
-
-
-class NoModule:
-    def selinux_enabled(self) -> bool:
-        return False
 
 
 @dataclass
@@ -51,18 +48,17 @@ class Systemd:
     crashing: bool = False
     restarts: int = 0
     started: float = 0.0
-    verbs: List[str] = field(default_factory=list)
 
 
 class FakeHost(TargetHost):
     def __init__(self, base: pathlib.Path) -> None:
-        super().__init__(NoModule())
+        super().__init__(module=None)
         self.base = str(base)
         self.systemd = Systemd()
         self.owners: Dict[int, int] = {}
         self.groups = dict(GROUPS)
         self.clock = 1000.0
-        self.room = 1 << 40
+        self.free_bytes = 1 << 40
         self.points = 0
         self.kill_at: Optional[int] = None
         self.fail_at: Optional[int] = None
@@ -74,6 +70,9 @@ class FakeHost(TargetHost):
 
     def at(self, path: str) -> str:
         return path if path.startswith(self.base) else self.base + path
+
+    def file(self, path: str) -> pathlib.Path:
+        return pathlib.Path(self.at(path))
 
     def point(self) -> None:
         """Raise the injected kill or disk error if it is due. Called before every side effect."""
@@ -113,7 +112,7 @@ class FakeHost(TargetHost):
         return self.groups.get(group)
 
     def free(self, path: str) -> int:
-        return self.room
+        return self.free_bytes
 
     # Writing
 
@@ -192,10 +191,8 @@ class FakeHost(TargetHost):
 
     def _systemctl(self, verb: str) -> CommandResult:
         systemd = self.systemd
-        systemd.verbs.append(verb)
         if verb == "daemon-reload":
-            data = self.read("/etc/systemd/system/tiny.service")
-            systemd.loaded = None if data is None else data.decode()
+            systemd.loaded = self._unit_on_disk()
         elif verb in ("enable", "disable"):
             systemd.enabled = verb == "enable"
         if verb == "restart":
@@ -204,11 +201,14 @@ class FakeHost(TargetHost):
             systemd.pid, systemd.crashing = 0, False
         return CommandResult(0, "", "")
 
+    def _unit_on_disk(self) -> Optional[str]:
+        data = self.read("/etc/systemd/system/tiny.service")
+        return None if data is None else data.decode()
+
     def _start(self) -> None:
         systemd = self.systemd
         if systemd.loaded is None:
-            data = self.read("/etc/systemd/system/tiny.service")
-            systemd.loaded = None if data is None else data.decode()
+            systemd.loaded = self._unit_on_disk()
         systemd.serial += 1
         systemd.pid = systemd.serial
         systemd.running = generation_of(systemd.loaded) or ""
@@ -217,7 +217,7 @@ class FakeHost(TargetHost):
         systemd.restarts = 0
         systemd.crashing = "crash" in systemd.config
         if systemd.crashing:
-            log = pathlib.Path(self.at("/tmp/tiny.log"))
+            log = self.file("/tmp/tiny.log")
             log.write_text((log.read_text() if log.exists() else "") + "boom\n%s" % systemd.config)
 
     def _show(self) -> str:
@@ -226,16 +226,14 @@ class FakeHost(TargetHost):
         if systemd.crashing:
             systemd.restarts += 1
             active, sub, pid = "activating", "auto-restart", 0
-        on_disk = self.read("/etc/systemd/system/tiny.service")
+        on_disk = self._unit_on_disk()
         properties = {
             "ActiveState": active,
             "SubState": sub,
             "MainPID": pid,
             "InvocationID": "invocation-%d" % systemd.serial,
             "UnitFileState": "enabled" if systemd.enabled else "disabled",
-            "NeedDaemonReload": "yes"
-            if systemd.loaded is not None and on_disk is not None and systemd.loaded.encode() != on_disk
-            else "no",
+            "NeedDaemonReload": "yes" if systemd.loaded is not None and on_disk not in (None, systemd.loaded) else "no",
             "ExecMainStartTimestampMonotonic": int(systemd.started * 1e6),
             "NRestarts": systemd.restarts,
             "Result": "exit-code" if systemd.crashing else "success",
@@ -269,14 +267,14 @@ def binary(content: str = "program 1") -> Dict[str, Any]:
 
 def options(config: str = "a = 1\n", program: str = "program 1", **more: Any) -> Dict[str, Any]:
     """Return the module's options, including the defaults."""
-    module_options: Dict[str, Any] = {
+    defaults = {name: option.get("default") for name, option in argument_spec().items()}
+    return {
+        **defaults,
         "name": "tiny",
         "root": "/opt/tiny",
         "user": "tiny",
         "group": "tiny",
         "binary": binary(program),
-        "executable": None,
-        "packages": [],
         "configs": [{"name": "tiny.toml", "content": config}],
         "environment": {"GREETING": "hello"},
         "unit": UNIT,
@@ -286,33 +284,21 @@ def options(config: str = "a = 1\n", program: str = "program 1", **more: Any) ->
             {"path": "/etc/sysusers.d/tiny.conf", "content": "u tiny\n", "mode": "0644", "apply": "sysusers"},
         ],
         "links": [{"path": "/etc/tiny/tiny.toml", "target": "@current@/tiny.toml"}],
-        "state": "started",
-        "force": False,
-        "downgrade": False,
         "ready": {"kind": "fake"},
         "ready_timeout": 10.0,
         "rollback_timeout": 10.0,
-        "crashes": 3,
         "ports": [7070],
-        "bind": "0.0.0.0",
         "space": 1000,
-        "paths": [],
-        "at_boot": True,
-        "min_age": 0.0,
-        "keep": 3,
         "log": "/tmp/tiny.log",
-        "lines": 20,
-        "secrets": [],
+        **more,
     }
-    module_options.update(more)
-    return module_options
 
 
 def converge(host: FakeHost, module_options: Dict[str, Any], check_mode: bool = False, with_diff: bool = False) -> Dict[str, Any]:
     """Simulate the module and its action plugin: create the root as the lock does, and send the binary only if the host requests it."""
     if not check_mode:
-        pathlib.Path(host.at(module_options["root"])).mkdir(exist_ok=True)
-    upload = pathlib.Path(host.at("/tmp/sent"))
+        host.file(module_options["root"]).mkdir(exist_ok=True)
+    upload = host.file("/tmp/sent")
     without_upload = dict(module_options, binary=dict(module_options["binary"], path=None)) if module_options.get("binary") else module_options
     result = service_run.run(host, without_upload, check_mode, with_diff)
     if "needs" in result:
@@ -323,6 +309,3 @@ def converge(host: FakeHost, module_options: Dict[str, Any], check_mode: bool = 
         finally:
             upload.unlink()
     return result
-
-
-PROGRAMS = ("program 1", "program 2")

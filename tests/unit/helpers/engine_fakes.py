@@ -34,9 +34,9 @@ class EngineHost(FakeHost):
         super().__init__(base)
         self.engine = engine
         self.images: Set[str] = set()
-        self.registry: Set[str] = set()
+        self.registry = {pinned(number) for number in range(1, 9)}
         self.in_use: Set[str] = set()
-        self.login_wanted = ""
+        self.required_login = ""
         self.logins: List[str] = []
         self.program = CommandResult(0, "tinyd 1.0\n", "")
         self.down = ""
@@ -77,7 +77,7 @@ class EngineHost(FakeHost):
             stat = self.stat(path)
             assert stat and stat.mode == 0o600, "a login that others can read"
             self.logins.append((self.read(path) or b"").decode())
-        if self.login_wanted and not any(self.login_wanted in login for login in self.logins):
+        if self.required_login and not any(self.required_login in login for login in self.logins):
             return CommandResult(125, "", "trying\nError: initializing source: unauthorized: authentication required")
         if reference not in self.registry:
             return CommandResult(125, "", "level=warning msg=retrying\nError: initializing source: manifest unknown")

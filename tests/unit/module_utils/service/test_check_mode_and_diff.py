@@ -12,7 +12,7 @@ def test_check_mode_on_a_fresh_host_predicts_the_steps_and_changes_nothing(host:
     del host.groups["tiny"]
     before = all_paths(host)
     predicted = converge(host, options(packages=[{"name": "tinylib", "provides": "/usr/lib/tiny.so"}]), check_mode=True)
-    assert (all_paths(host), host.points, host.systemd.verbs) == (before, 0, [])
+    assert (all_paths(host), host.points, host.commands) == (before, 0, [])
     assert predicted["changed"] and predicted["steps"][0] == "install package tinylib"
     host.groups["tiny"] = 600
     assert predicted["steps"][1:] == converge(host, options())["steps"]
@@ -20,9 +20,9 @@ def test_check_mode_on_a_fresh_host_predicts_the_steps_and_changes_nothing(host:
 
 def test_check_mode_predicts_the_steps_of_a_restart(host: FakeHost) -> None:
     converge(host, options())
-    verbs = list(host.systemd.verbs)
+    commands = list(host.commands)
     predicted = converge(host, options("a = 2\n", state="restarted"), check_mode=True)
-    assert host.systemd.verbs == verbs
+    assert host.commands == commands
     assert predicted["steps"] == converge(host, options("a = 2\n", state="restarted"))["steps"]
 
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pathlib
-
 import pytest
 
 from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
@@ -13,7 +11,7 @@ from tests.unit.module_utils.service.host_paths import UNIT_PATH, generation_pat
 @pytest.mark.parametrize("name", ["tiny.toml", "environment", "tinyd", "tiny.service"])
 def test_an_edited_file_is_restored_and_the_process_becomes_stale(host: FakeHost, name: str) -> None:
     converge(host, options())
-    path = pathlib.Path(host.at(generation_path(options(), name)))
+    path = host.file(generation_path(options(), name))
     original = path.read_bytes()
     path.write_bytes(b"edited")
     result = converge(host, options())
@@ -28,7 +26,7 @@ def test_an_edited_file_is_restored_and_the_process_becomes_stale(host: FakeHost
 
 def test_an_edited_unit_is_restored(host: FakeHost) -> None:
     converge(host, options())
-    path = pathlib.Path(host.at(UNIT_PATH))
+    path = host.file(UNIT_PATH)
     original = path.read_text()
     path.write_text(original + "Environment=X=1\n")
     result = converge(host, options())
@@ -60,7 +58,7 @@ def test_a_missing_group_is_created_although_its_sysusers_file_exists(host: Fake
 
 def test_wrong_permissions_are_corrected_without_a_restart(host: FakeHost) -> None:
     converge(host, options())
-    pathlib.Path(host.at(generation_path(options(), "tiny.toml"))).chmod(0o644)
+    host.file(generation_path(options(), "tiny.toml")).chmod(0o644)
     result = converge(host, options())
     stat = host.stat(generation_path(options(), "tiny.toml"))
     assert result["changed"] and not result["stale"] and stat and stat.mode == 0o640
@@ -85,6 +83,6 @@ def test_files_and_links_that_are_no_longer_wanted_are_removed(host: FakeHost) -
 def test_a_lost_manifest_is_written_again_with_the_version(host: FakeHost) -> None:
     """Without the version, a later downgrade couldn't be detected."""
     converge(host, options())
-    pathlib.Path(host.at(generation_path(options(), "manifest.json"))).unlink()
+    host.file(generation_path(options(), "manifest.json")).unlink()
     assert converge(host, options())["changed"]
     assert converge(host, options())["after"]["version"] == "tinyd 1.0"

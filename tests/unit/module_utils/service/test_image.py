@@ -22,15 +22,9 @@ CANARY = "canary-password"
 def new_host(tmp_path: pathlib.Path, created_hosts: List[EngineHost]) -> Callable[..., EngineHost]:
     def make(engine: str = "podman") -> EngineHost:
         created_hosts.append(EngineHost(tmp_path / str(len(created_hosts)), engine))
-        created_hosts[-1].registry = {pinned(number) for number in range(1, 9)}
         return created_hosts[-1]
 
     return make
-
-
-@pytest.fixture
-def host(new_host: Callable[..., EngineHost]) -> EngineHost:
-    return new_host()
 
 
 @pytest.mark.parametrize("engine", ["podman", "docker"])
@@ -59,7 +53,7 @@ def test_an_archive_is_sent_only_to_a_host_that_lacks_its_image(host: EngineHost
     host.mkdir("/opt/tiny", 0o750, "root")
     module_options = image_options(archived(1), image={"archive": True})
     assert run.run(host, module_options)["needs"] == ["image"]
-    pathlib.Path(host.at("/tmp/image")).write_text(archived(1))
+    host.file("/tmp/image").write_text(archived(1))
     with_archive = image_options(archived(1), image={"archive": True, "path": "/tmp/image"})
     assert run.run(host, with_archive)["started"]
     assert "needs" not in run.run(host, image_options(archived(1), "a = 2\n", image={"archive": True}))
@@ -67,24 +61,22 @@ def test_an_archive_is_sent_only_to_a_host_that_lacks_its_image(host: EngineHost
 
 def test_docker_runs_a_loaded_image_by_its_name(new_host: Callable[..., EngineHost]) -> None:
     host, name = new_host("docker"), "localhost/horaedb-cluster:" + "a" * 64
-    host.mkdir("/opt/tiny", 0o750, "root")
-    pathlib.Path(host.at("/tmp/image")).write_text(name)
-    result = run.run(host, image_options(name, engine="docker", image={"archive": True, "path": "/tmp/image"}))
+    host.file("/tmp/image").write_text(name)
+    result = converge(host, image_options(name, engine="docker", image={"archive": True, "path": "/tmp/image"}))
     assert (result["started"], host.images) == (True, {name})
 
 
 def test_an_archive_with_another_image_in_it_is_refused(host: EngineHost) -> None:
-    host.mkdir("/opt/tiny", 0o750, "root")
-    pathlib.Path(host.at("/tmp/image")).write_text(archived(2))
+    host.file("/tmp/image").write_text(archived(2))
     with pytest.raises(Refused, match="have the image %s.*Look there" % archived(1)):
-        run.run(host, image_options(archived(1), image={"archive": True, "path": "/tmp/image", "hint": "Look there."}))
+        converge(host, image_options(archived(1), image={"archive": True, "path": "/tmp/image", "hint": "Look there."}))
 
 
 @pytest.mark.parametrize(
     ("inject_fault", "message"),
     [
         (lambda host: host.registry.clear(), "podman on this host can't pull .*: Error: initializing source: manifest unknown. Nothing was switched."),
-        (lambda host: setattr(host, "login_wanted", "x"), "unauthorized: authentication required. Nothing was switched."),
+        (lambda host: setattr(host, "required_login", "x"), "unauthorized: authentication required. Nothing was switched."),
         (lambda host: setattr(host, "program", CommandResult(1, "", "tinyd: panicked")), "doesn't run on this host: exit status 1: tinyd: panicked."),
         (lambda host: setattr(host, "down", "Cannot connect to the Docker daemon"), "doesn't answer on this host.*Cannot connect"),
     ],
@@ -118,7 +110,7 @@ def test_an_image_that_cannot_run_is_explained(result: CommandResult, remedy: st
 
 
 def test_the_registry_login_is_only_in_a_temporary_file(host: EngineHost) -> None:
-    host.login_wanted = "auth"
+    host.required_login = "auth"
     result = converge(host, image_options(pinned(1), image={"username": "me", "password": CANARY}))
     assert result["started"] and json.loads(host.logins[0])["auths"]["registry.example.com"]["auth"]
     assert not [argv for argv in host.commands if CANARY in " ".join(argv)]

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import posixpath
-from typing import Any, List, Optional, Sequence
+from types import SimpleNamespace
+from typing import Any, Callable, List, Optional, Sequence
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import waits
@@ -13,6 +14,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 
 from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
 from tests.unit.module_utils.service.host_paths import UNIT_PATH, generation_path
+
+
+def set_dependency(monkeypatch: pytest.MonkeyPatch, poll: Callable[[float], Optional[str]]) -> None:
+    """Make `poll` the check of the option start_after."""
+    monkeypatch.setattr(waits, "until_ready", lambda _spec, _protection: SimpleNamespace(poll=poll))
 
 
 def test_a_first_run_installs_enables_and_starts(host: FakeHost) -> None:
@@ -33,12 +39,11 @@ def test_a_start_waits_for_its_dependency_after_installing_everything(host: Fake
     module_options = options(start_after={"kind": "leader"})
     installed_at_poll: List[bool] = []
 
-    class Dependency:
-        def poll(self, _elapsed: float) -> Optional[str]:
-            installed_at_poll.append(host.stat(generation_path(module_options, "tiny.toml")) is not None and not host.systemd.pid)
-            return None if len(installed_at_poll) > 2 else "nobody leads"
+    def poll(_elapsed: float) -> Optional[str]:
+        installed_at_poll.append(host.stat(generation_path(module_options, "tiny.toml")) is not None and not host.systemd.pid)
+        return None if len(installed_at_poll) > 2 else "nobody leads"
 
-    monkeypatch.setattr(waits, "until_ready", lambda _spec, _protection: Dependency())
+    set_dependency(monkeypatch, poll)
     assert converge(host, module_options)["started"] and host.systemd.pid
     assert installed_at_poll == [True] * 3
     assert converge(host, dict(module_options, state="restarted", force=True))["restarted"]
@@ -48,12 +53,7 @@ def test_a_start_waits_for_its_dependency_after_installing_everything(host: Fake
 def test_the_daemon_starts_even_if_its_dependency_times_out(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
     """Otherwise a data node would stay down after HoraeMeta is back. If the start fails, the message names the missing dependency."""
     module_options = options(start_after={"kind": "leader"})
-
-    class Dependency:
-        def poll(self, _elapsed: float) -> Optional[str]:
-            return "nobody leads"
-
-    monkeypatch.setattr(waits, "until_ready", lambda _spec, _protection: Dependency())
+    set_dependency(monkeypatch, lambda _elapsed: "nobody leads")
     assert converge(host, module_options)["started"] and host.systemd.pid
     failed = converge(host, options("crash", start_after={"kind": "leader"}, state="restarted"))
     assert "nobody leads" not in failed["msg"], "a restart doesn't wait"
@@ -66,13 +66,12 @@ def test_a_process_that_systemd_starts_during_the_wait_keeps_running(host: FakeH
     """A data node that came back by itself may already have its shards again."""
     pids: List[int] = []
 
-    class Dependency:
-        def poll(self, _elapsed: float) -> Optional[str]:
-            host.run(["systemctl", "restart", "tiny.service"])
-            pids.append(host.systemd.pid)
-            return None
+    def poll(_elapsed: float) -> Optional[str]:
+        host.run(["systemctl", "restart", "tiny.service"])
+        pids.append(host.systemd.pid)
+        return None
 
-    monkeypatch.setattr(waits, "until_ready", lambda _spec, _protection: Dependency())
+    set_dependency(monkeypatch, poll)
     assert converge(host, options(start_after={"kind": "leader"}))["started"]
     assert [host.systemd.pid] == pids
 
@@ -136,19 +135,12 @@ def test_state_restarted_activates_the_staged_generation(host: FakeHost) -> None
     assert converge(host, options("a = 2\n", state="restarted"))["changed"] is False
 
 
-def test_force_restarts_an_up_to_date_process(host: FakeHost) -> None:
+def test_force_restarts_an_up_to_date_process_once_it_reaches_min_age(host: FakeHost) -> None:
     converge(host, options())
-    pid = host.systemd.pid
-    assert converge(host, options(state="restarted", force=True))["restarted"]
-    assert host.systemd.pid != pid
-
-
-def test_a_restart_waits_until_the_process_reaches_min_age(host: FakeHost) -> None:
-    converge(host, options())
-    started = host.systemd.started
+    pid, started = host.systemd.pid, host.systemd.started
     host.clock += 10
-    converge(host, options(state="restarted", force=True, min_age=30.0))
-    assert host.systemd.started >= started + 30
+    assert converge(host, options(state="restarted", force=True, min_age=30.0))["restarted"]
+    assert host.systemd.pid != pid and host.systemd.started >= started + 30
 
 
 def test_going_back_to_an_earlier_config_drops_the_staged_one(host: FakeHost) -> None:

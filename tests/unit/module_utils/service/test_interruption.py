@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import pathlib
-from typing import Any, Callable, Dict, Tuple
+import itertools
+from typing import Any, Callable, Dict, Iterator, Tuple
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect
@@ -54,8 +54,8 @@ def in_sequence(*prepare: Prepare) -> Prepare:
 
 def start_and_edit_files(host: FakeHost) -> None:
     converge(host, options())
-    pathlib.Path(host.at(generation_path(options(), "tiny.toml"))).write_text("edited")
-    pathlib.Path(host.at(generation_path(options(), "tinyd"))).write_text("edited")
+    host.file(generation_path(options(), "tiny.toml")).write_text("edited")
+    host.file(generation_path(options(), "tinyd")).write_text("edited")
 
 
 def start_and_stop(host: FakeHost) -> None:
@@ -75,41 +75,43 @@ SCENARIOS: Dict[str, Tuple[Prepare, Dict[str, Any]]] = {
 }
 
 
-@pytest.mark.parametrize("name", SCENARIOS)
-def test_the_next_run_converges_after_a_kill_at_any_point(new_host: Callable[[], FakeHost], name: str) -> None:
-    prepare, module_options = SCENARIOS[name]
-    points = 0
-    while True:
-        points += 1
+def killed_hosts(new_host: Callable[[], FakeHost], prepare: Prepare, module_options: Dict[str, Any], at_least: int) -> Iterator[Tuple[FakeHost, int, str]]:
+    """Kill a run at each of its points. Yield the host after the kill, the daemon's pid before the run, and a label for assertions."""
+    for point in itertools.count(1):
         host = new_host()
         prepare(host)
         pid = host.systemd.pid
-        host.kill_at = host.points + points
+        host.kill_at = host.points + point
         try:
             converge(host, module_options)
             break
         except Killed:
             host.kill_at, host.dead = None, False
+        yield host, pid, "point %d" % point
+    assert point > at_least
+
+
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_the_next_run_converges_after_a_kill_at_any_point(new_host: Callable[[], FakeHost], name: str) -> None:
+    prepare, module_options = SCENARIOS[name]
+    for host, pid, label in killed_hosts(new_host, prepare, module_options, at_least=5):
         if name not in ("restore edited files", "prune"):
             assert_generations_complete(host)
         if pid and module_options["state"] == "started":
-            assert host.systemd.pid == pid, "point %d" % points
-        assert not pid or host.systemd.pid, "point %d left a stopped service" % points
+            assert host.systemd.pid == pid, label
+        assert not pid or host.systemd.pid, "%s left a stopped service" % label
         converge(host, module_options)
-        assert_converged(host, module_options, "point %d" % points)
-    assert points > 5
+        assert_converged(host, module_options, label)
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_a_full_disk_at_any_point_is_reported_and_stops_no_service(new_host: Callable[[], FakeHost], name: str) -> None:
     prepare, module_options = SCENARIOS[name]
-    points = 0
-    while True:
-        points += 1
+    for point in itertools.count(1):
         host = new_host()
         prepare(host)
         pid, running = host.systemd.pid, host.systemd.running
-        host.fail_at = fail_at = host.points + points
+        host.fail_at = fail_at = host.points + point
         try:
             result = converge(host, module_options)
         except (OSError, Refused) as error:
@@ -117,29 +119,19 @@ def test_a_full_disk_at_any_point_is_reported_and_stops_no_service(new_host: Cal
         if host.points < fail_at:
             break
         host.fail_at = None
-        assert result.get("failed") and "No space left" in result["msg"], "point %d" % points
+        assert result.get("failed") and "No space left" in result["msg"], "point %d" % point
         if pid:
-            assert host.systemd.pid and host.systemd.running in (running, from_options(module_options).generation), "point %d" % points
+            assert host.systemd.pid and host.systemd.running in (running, from_options(module_options).generation), "point %d" % point
         converge(host, module_options)
-        assert_converged(host, module_options, "point %d" % points)
-    assert points > 5
+        assert_converged(host, module_options, "point %d" % point)
+    assert point > 5
 
 
 def test_a_kill_during_a_rollback_is_finished_by_the_next_run(new_host: Callable[[], FakeHost]) -> None:
-    points = 0
-    while True:
-        points += 1
-        host = new_host()
-        first = converge(host, options())
-        host.kill_at = host.points + points
-        try:
-            converge(host, options("never\n", state="restarted"))
-            break
-        except Killed:
-            host.kill_at, host.dead = None, False
+    never_ready = options("never\n", state="restarted")
+    for host, _pid, label in killed_hosts(new_host, start_with(), never_ready, at_least=10):
         assert_generations_complete(host)
-        result = converge(host, options("never\n", state="restarted"))
-        assert (result["failed"], result["rolled_back"]) == (True, True), "point %d" % points
-        assert result["running"] == first["generation"] == result["current"]
+        result = converge(host, never_ready)
+        assert (result["failed"], result["rolled_back"]) == (True, True), label
+        assert result["running"] == result["current"] == from_options(options()).generation
         assert converge(host, options())["changed"] is False
-    assert points > 10

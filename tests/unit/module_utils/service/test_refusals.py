@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import gzip
-import pathlib
 import posixpath
-from typing import Any, Dict
+from typing import Any
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import apply
@@ -51,7 +50,7 @@ def test_systemd_errors_about_other_units_are_ignored(host: FakeHost) -> None:
 
 def test_an_uploaded_binary_with_the_wrong_digest_is_refused(host: FakeHost) -> None:
     host.mkdir("/opt/tiny", 0o750, "root")
-    pathlib.Path(host.at("/tmp/sent")).write_text("something else")
+    host.file("/tmp/sent").write_text("something else")
     with pytest.raises(Refused, match="digest"):
         service_run.run(host, options())
     assert host.names("/opt/tiny/generations") == []
@@ -65,7 +64,7 @@ def test_an_uploaded_binary_with_the_wrong_digest_is_refused(host: FakeHost) -> 
 def test_a_compressed_binary_is_unpacked_unless_it_is_damaged(host, damage):
     host.mkdir("/opt/tiny", 0o750, "root")
     archive = gzip.compress(b"program ") + gzip.compress(b"1")
-    pathlib.Path(host.at("/tmp/sent.gz")).write_bytes(damage(archive) if damage else archive)
+    host.file("/tmp/sent.gz").write_bytes(damage(archive) if damage else archive)
     module_options = options(binary={**options()["binary"], "path": "/tmp/sent.gz"})
     if damage:
         with pytest.raises(Refused, match="damaged"):
@@ -76,26 +75,19 @@ def test_a_compressed_binary_is_unpacked_unless_it_is_damaged(host, damage):
         assert host.read("/opt/tiny/generations/%s/%s" % (generation, module_options["binary"]["name"])) == b"program 1"
 
 
-@pytest.mark.parametrize(
-    ("extra_options", "free_bytes", "message"),
-    [
-        ({"space": 5000}, 4000, "has 0.0 MiB free"),
-    ],
-)
-def test_a_lack_of_space_is_refused_before_any_change(host: FakeHost, extra_options: Dict[str, Any], free_bytes: int, message: str) -> None:
-    host.room = free_bytes
-    with pytest.raises(Refused, match=message):
-        converge(host, options(**extra_options))
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_lack_of_space_is_refused_before_any_change(host: FakeHost, check_mode: bool) -> None:
+    host.free_bytes = 4000
+    with pytest.raises(Refused, match="has 0.0 MiB free"):
+        converge(host, options(space=5000), check_mode)
     assert host.points == 0
-    with pytest.raises(Refused, match=message):
-        converge(host, options(**extra_options), check_mode=True)
 
 
 def test_staging_is_refused_if_the_data_directory_is_full(host: FakeHost) -> None:
     """Detecting the full disk at the restart is too late, because the daemon may already have been stopped on purpose."""
     converge(host, options())
     points = host.points
-    host.free = lambda path: 0 if path == "/srv/data" else host.room  # type: ignore[method-assign]
+    host.free = lambda path: 0 if path == "/srv/data" else host.free_bytes  # type: ignore[method-assign]
     with pytest.raises(Refused, match="/srv/data has"):
         converge(host, options("a = 2\n", paths=["/srv/data"]))
     assert host.points == points

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any, List
 
 import pytest
@@ -24,25 +25,13 @@ def test_rerun_restarts_the_current_generation_and_keeps_changes_pending(host: F
     assert converge(host, pending)["stale"], "the staged generation stays pending"
 
 
-def test_rerun_calls_the_restart_protection_before_restarting(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A data node that is stopped while its shard locks are renewed late panics when it starts."""
-    serials: List[int] = []
-    converge(host, options())
-    before = host.systemd.serial
-    monkeypatch.setattr(service_run, "_before_restart", lambda _options: lambda _clock: serials.append(host.systemd.serial))
-    service_run.run(host, options(state="rerun"))
-    assert serials == [before] and host.systemd.serial != before
-
-
 def test_rerun_waits_for_min_age_first_and_measures_silence_from_the_restart(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Otherwise the wait for min_age would miss the moment that the protection chose. It could also count as silence, which moves the leadership."""
+    """A data node that is stopped while its shard locks are renewed late panics when it starts, so the protection chooses the moment.
+
+    A later wait for min_age would miss that moment. It could also count as silence, which moves the leadership.
+    """
     protection_times: List[float] = []
     poll_times: List[float] = []
-
-    class ReadyAtOnce:
-        def poll(self, elapsed: float) -> None:
-            poll_times.append(elapsed)
-
     converge(host, options())
     began = host.systemd.started
 
@@ -51,7 +40,7 @@ def test_rerun_waits_for_min_age_first_and_measures_silence_from_the_restart(hos
         clock.sleep(5)
 
     monkeypatch.setattr(service_run, "_before_restart", lambda _options: before_restart)
-    monkeypatch.setattr(service_run, "_until_ready", lambda _options: ReadyAtOnce())
+    monkeypatch.setattr(service_run, "_until_ready", lambda _options: SimpleNamespace(poll=poll_times.append))
     service_run.run(host, options(state="rerun", min_age=30.0))
     assert protection_times == [began + 30] and host.systemd.started == began + 35
     assert poll_times[0] < 1
@@ -82,12 +71,8 @@ def test_rerun_refuses_a_service_that_was_never_deployed(host: FakeHost) -> None
 
 
 def test_a_daemon_that_is_not_ready_after_rerun_keeps_running(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
-    class NeverReady:
-        def poll(self, _elapsed: float) -> Any:
-            return "it has no shards"
-
     converge(host, options())
-    monkeypatch.setattr(service_run, "_until_ready", lambda options: NeverReady() if options.get("ready") else None)
+    monkeypatch.setattr(service_run, "_until_ready", lambda _options: SimpleNamespace(poll=lambda _elapsed: "it has no shards"))
     with pytest.raises(Refused, match=r"current version.*it has no shards.*systemd"):
         service_run.run(host, options(state="rerun"))
     assert host.systemd.pid

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, List, Tuple
+from typing import Any, Dict, List, Tuple
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import remove
@@ -15,34 +15,35 @@ from tests.unit.helpers.daemon_fakes import FakeHost, converge, options
 from tests.unit.module_utils.service.host_paths import all_paths
 
 
+def stop(host: FakeHost, check_mode: bool = False, **extra_options: Any) -> Dict[str, Any]:
+    return service_run.run(host, options(state="stopped", **extra_options), check_mode)
+
+
 def test_a_stop_waits_until_the_process_reaches_min_age(host: FakeHost) -> None:
     """The single-member procedure stops the data node. A node that takes back its locks twice within 30 s panics."""
     converge(host, options())
     started = host.systemd.started
-    service_run.run(host, options(state="stopped", min_age=30.0, ready=None))
+    stop(host, min_age=30.0, ready=None)
     assert not host.systemd.pid and host.clock >= started + 30
 
 
 def test_state_stopped_stops_the_service_and_leaves_it_enabled(host: FakeHost) -> None:
     converge(host, options())
-    result = service_run.run(host, options(state="stopped", ready=None))
+    result = stop(host, ready=None)
     assert result["changed"] and not host.systemd.pid and host.systemd.enabled
-    assert service_run.run(host, options(state="stopped", ready=None))["changed"] is False
-    assert service_run.run(host, options(state="stopped"))["changed"] is False, "a stop doesn't wait for readiness"
+    assert stop(host, ready=None)["changed"] is False
+    assert stop(host)["changed"] is False, "a stop doesn't wait for readiness"
 
 
 def test_at_boot_false_disables_the_service_until_its_next_start(host: FakeHost) -> None:
     """A host that got a new disk must not start its daemon on the empty disk at boot."""
     converge(host, options())
-    assert service_run.run(host, options(state="stopped", ready=None, at_boot=False), check_mode=True)["steps"][1:] == [
-        "disable tiny.service",
-        "stop tiny.service",
-    ]
-    assert service_run.run(host, options(state="stopped", ready=None, at_boot=False))["changed"]
+    assert stop(host, check_mode=True, ready=None, at_boot=False)["steps"][1:] == ["disable tiny.service", "stop tiny.service"]
+    assert stop(host, ready=None, at_boot=False)["changed"]
     assert not host.systemd.pid and not host.systemd.enabled
-    assert service_run.run(host, options(state="stopped", ready=None, at_boot=False))["changed"] is False
+    assert stop(host, ready=None, at_boot=False)["changed"] is False
     assert converge(host, options())["started"] and host.systemd.enabled
-    assert service_run.run(host, options(state="stopped", ready=None))["changed"] and host.systemd.enabled
+    assert stop(host, ready=None)["changed"] and host.systemd.enabled
 
 
 def test_a_stop_waits_until_the_shards_are_protected(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -61,15 +62,15 @@ def test_a_stop_waits_until_the_shards_are_protected(host: FakeHost, monkeypatch
     converge(host, options())
     monkeypatch.setattr(service_run, "_until_protected", lambda _protection: Protection())
     missing[:] = ["nobody leads"] * 3
-    assert service_run.run(host, options(state="stopped", protection={"host": "db1"}))["changed"]
+    assert stop(host, protection={"host": "db1"})["changed"]
     assert missing == []
     missing[:] = ["nobody leads"] * 3
-    assert service_run.run(host, options(state="stopped", protection={"host": "db1"}))["changed"] is False
+    assert stop(host, protection={"host": "db1"})["changed"] is False
     assert missing == []
     assert pids_at_stop == [0, 0], "the locks are revoked after the stop"
     missing[:] = ["nobody leads"] * 1000
     with pytest.raises(Refused, match=r"tiny\.service was stopped, and after 10 s: nobody leads"):
-        service_run.run(host, options(state="stopped", protection={"host": "db1"}))
+        stop(host, protection={"host": "db1"})
 
 
 def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -83,9 +84,6 @@ def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: Fak
         def stopped(self) -> None:
             assert not host.systemd.pid, "the locks were revoked while the process was running"
 
-    def systemctl(_verb: str) -> CommandResult:
-        return CommandResult(0, "", "")
-
     def sleep(seconds: float) -> None:
         host.clock += seconds
         if host.clock - began >= 20:
@@ -94,9 +92,9 @@ def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: Fak
     converge(host, options())
     began = host.clock
     monkeypatch.setattr(service_run, "_until_protected", lambda _protection: Protection())
-    monkeypatch.setattr(host, "_systemctl", systemctl)
+    host.answers["systemctl"] = CommandResult(0, "", "")
     monkeypatch.setattr(host, "sleep", sleep)
-    assert service_run.run(host, options(state="stopped", protection={"host": "db1"}, ready_timeout=60.0))["changed"]
+    assert stop(host, protection={"host": "db1"}, ready_timeout=60.0)["changed"]
     assert ["systemctl", "stop", "--no-block", "tiny.service"] in host.commands
     (early, alive_early), (late, alive_late) = moves
     assert alive_early and 4 <= early < 5 and not alive_late and 20 <= late < 21
@@ -108,7 +106,7 @@ def test_an_unknown_removal_step_raises_and_deletes_nothing(host: FakeHost, kind
     converge(host, options())
     layout = Layout("tiny", "/opt/tiny")
     with pytest.raises(KeyError):
-        remove.carry_out(host, layout, Service(), [Step(kind, "words", layout.unit)], 0)
+        remove.carry_out(host, layout, Service(), [Step(kind, "an unknown step", layout.unit)], 0)
     assert host.stat(layout.unit) is not None
 
 

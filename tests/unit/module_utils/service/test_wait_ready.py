@@ -13,7 +13,7 @@ class RestartingHost(FakeHost):
     def _show(self) -> str:
         properties = dict(line.split("=", 1) for line in super()._show().splitlines())
         if self.systemd.crashing and self.systemd.restarts >= 3:
-            with pathlib.Path(self.at("/tmp/tiny.log")).open("a") as log:
+            with self.file("/tmp/tiny.log").open("a") as log:
                 log.write("my configuration is long\n" * 30)
             properties.update(
                 ActiveState="active",
