@@ -121,24 +121,24 @@ class _Reader:
 class _EffectiveValue:
     """Determines the effective value of a key and the variable that sets it. The environment overrides the settings, which override the derived value."""
 
-    def __init__(self, role: str, settings: Mapping[str, Any], environment: Mapping[str, Any], overrides: Dict[str, str]) -> None:
+    def __init__(self, role: str, read: _Reader, values: Vars, overrides: Dict[str, str]) -> None:
         self._role = role
-        self._settings = settings
-        self._environment = environment
+        self._settings = read.table(values.get(role + "_settings"), role + "_settings")
+        self._environment = read.table(values.get(role + "_environment"), role + "_environment")
         self._overrides = overrides
 
     def __call__(self, path: str, environment: str, derived: Any, variable: str) -> Tuple[Any, str]:
         if environment in self._environment:
-            return self._over(variable, self._environment[environment], "%s_environment['%s']" % (self._role, environment))
+            return self._override(variable, self._environment[environment], "%s_environment['%s']" % (self._role, environment))
         tree: Any = self._settings
         for step in path.split("."):
             if isinstance(tree, Mapping) and step not in tree:
                 return derived, variable
             # null removes a key with everything below it. The daemon would use its own default, which no rule has checked.
             tree = tree[step] if isinstance(tree, Mapping) else None
-        return self._over(variable, tree, "%s_settings.%s" % (self._role, path))
+        return self._override(variable, tree, "%s_settings.%s" % (self._role, path))
 
-    def _over(self, variable: str, value: Any, name: str) -> Tuple[Any, str]:
+    def _override(self, variable: str, value: Any, name: str) -> Tuple[Any, str]:
         if variable:
             self._overrides[variable] = name
         return value, name
@@ -180,24 +180,19 @@ def _meta_addresses(endpoint: str, proxy_port: int, members: Sequence[Member]) -
     return _MetaAddresses((direct if endpoint in ("proxy", "direct") else endpoint) or UNKNOWN, ["%s:%d" % (m.address, m.client_port) for m in members])
 
 
-def _value_or_derived(value: Any, derived: Any) -> Any:
-    """Return the operator's value, or the derived one if the variable is null."""
-    return derived if value is None else value
-
-
 def _has_keeper(values: Vars) -> bool:
     # Same conversion as the filter `bool`, which the role uses.
     return str(values.get("shard_keeper_enabled", False)).lower() in ("true", "yes", "on", "1")
 
 
-def _keys(daemon: str, read: _Reader, winner: _EffectiveValue, values: Vars, derived: Vars) -> Dict[str, Any]:
+def _keys(daemon: str, read: _Reader, resolve: _EffectiveValue, values: Vars, derived: Vars) -> Dict[str, Any]:
     """Return the effective values in the fields of the model. `derived`: the values of variables that are null."""
     readers: Mapping[Kind, Callable[[Any, str], Any]] = {Kind.PORT: read.port, Kind.NUMBER: read.number, Kind.TEXT: read.text, Kind.PATH: read.path}
     rows, effective = values_of_keys(daemon), {}
     for row in rows:
-        value = _value_or_derived(values.get(row.name), derived.get(row.name))
+        value = derived.get(row.name) if values.get(row.name) is None else values[row.name]
         if row.kind in readers:
-            value = readers[row.kind](*winner(row.key, row.environment, value, row.name))
+            value = readers[row.kind](*resolve(row.key, row.environment, value, row.name))
         effective[row.name] = value
     return {
         "ports": {row.name: effective[row.name] for row in rows if row.kind is Kind.PORT},
@@ -214,19 +209,14 @@ def _directories(read: _Reader, values: Vars) -> Dict[str, str]:
 
 def _member(host: str, values: Vars, node_count: int, findings: List[Finding], overrides: Dict[str, str]) -> Member:
     read = _Reader(host, findings)
-    winner = _EffectiveValue(
-        "horaemeta",
-        read.table(values.get("horaemeta_settings"), "horaemeta_settings"),
-        read.table(values.get("horaemeta_environment"), "horaemeta_environment"),
-        overrides,
-    )
+    resolve = _EffectiveValue("horaemeta", read, values, overrides)
     address = read.address(values, "horaemeta_address")
     client, peer = (read.port(values.get(v), v) for v in ("horaemeta_client_port", "horaemeta_peer_port"))
-    client_url = read.text(*winner("advertise-client-urls", "ADVERTISE_CLIENT_URLS", url_of(address, client), "horaemeta_address"))
-    peer_url = read.text(*winner("advertise-peer-urls", "ADVERTISE_PEER_URLS", url_of(address, peer), "horaemeta_address"))
+    client_url = read.text(*resolve("advertise-client-urls", "ADVERTISE_CLIENT_URLS", url_of(address, client), "horaemeta_address"))
+    peer_url = read.text(*resolve("advertise-peer-urls", "ADVERTISE_PEER_URLS", url_of(address, peer), "horaemeta_address"))
     client, peer = port_of(client_url) or client, port_of(peer_url) or peer
     derived = {"horaemeta_node_name": host, "horaemeta_default_cluster_node_count": node_count}
-    keys = _keys("horaemeta", read, winner, values, derived)
+    keys = _keys("horaemeta", read, resolve, values, derived)
     keys["ports"].update(horaemeta_client_port=client, horaemeta_peer_port=peer)
     return Member(
         host=host,
@@ -248,15 +238,14 @@ def _member(host: str, values: Vars, node_count: int, findings: List[Finding], o
 
 def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _MetaAddresses, findings: List[Finding], overrides: Dict[str, str]) -> Node:
     read = _Reader(host, findings)
-    settings = read.table(values.get("horaedb_settings"), "horaedb_settings")
-    winner = _EffectiveValue("horaedb", settings, read.table(values.get("horaedb_environment"), "horaedb_environment"), overrides)
+    resolve = _EffectiveValue("horaedb", read, values, overrides)
     address = read.address(values, "horaedb_address")
     data_dir = read.path(values.get("horaedb_data_dir"), "horaedb_data_dir")
 
     def storage(path: str, variable: str) -> Tuple[str, str]:
         """Return type and local directory of the object store or the WAL. The directory is empty for remote storage."""
-        base = storage_table(read.table(values.get(variable), variable), data_dir, "Local")
-        override, name = winner(path, "", {}, variable)
+        base = storage_table(read.table(values.get(variable), variable), data_dir)
+        override, name = resolve(path, "", {}, variable)
         table = merge(base, read.table(override, name)) if override is not None else {}
         kind = read.text(table.get("type"), name + ".type")
         if kind not in ("Local", "RocksDB"):
@@ -267,27 +256,27 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _Meta
     store, store_dir = storage("analytic.storage.object_store", "horaedb_object_store")
     wal, wal_dir = storage("analytic.wal", "horaedb_wal")
     etcd_client = "cluster_deployment.etcd_client."
-    has_users = winner("server.auth.enable", "", bool(values.get("horaedb_users")), "")[0] is True
+    has_users = resolve("server.auth.enable", "", bool(values.get("horaedb_users")), "")[0] is True
     derived = {"horaedb_server_addr": address, **_defaults_from_members(members)}
     return Node(
         host=host,
         address=address,
         data_dir=data_dir,
-        etcd_addrs=read.texts(*winner(etcd_client + "server_addrs", "ETCD_ADDRS", addresses.etcd_addrs, "")),
+        etcd_addrs=read.texts(*resolve(etcd_client + "server_addrs", "ETCD_ADDRS", addresses.etcd_addrs, "")),
         store=store,
         store_dir=store_dir,
         wal=wal,
         wal_dir=wal_dir,
-        lease=read.text(*winner("cluster_deployment.meta_client.lease", "", LEASE, "")),
-        lock_ttl=read.number(*winner(etcd_client + "shard_lock_lease_ttl_sec", "", LOCK_TTL, "")),
+        lease=read.text(*resolve("cluster_deployment.meta_client.lease", "", LEASE, "")),
+        lock_ttl=read.number(*resolve(etcd_client + "shard_lock_lease_ttl_sec", "", LOCK_TTL, "")),
         directories=_directories(read, values),
         user=read.text(values.get("horaedb_user"), "horaedb_user"),
         former_http_port=0,
         former_name="",
         former_meta_addr="",
-        users_file=str(winner("server.auth.source", "", USERS_FILE, "")[0] or "") if has_users else "",
+        users_file=str(resolve("server.auth.source", "", USERS_FILE, "")[0] or "") if has_users else "",
         # The file contains the address that the endpoint setting stands for.
-        **_keys("horaedb", read, winner, {**values, "horaedb_meta_endpoint": addresses.meta_addr}, derived),
+        **_keys("horaedb", read, resolve, {**values, "horaedb_meta_endpoint": addresses.meta_addr}, derived),
     )
 
 
@@ -314,9 +303,9 @@ class ClusterModel:
 
     def explained(self, findings: Sequence[Finding]) -> List[Finding]:
         """Add the effective setting to findings that name an overridden variable."""
-        return [replace(finding, change=finding.change + self._winners(finding)) for finding in findings]
+        return [replace(finding, change=finding.change + self._override_note(finding)) for finding in findings]
 
-    def _winners(self, finding: Finding) -> str:
+    def _override_note(self, finding: Finding) -> str:
         pairs = [
             (host, name)
             for host, names in self.overrides.items()

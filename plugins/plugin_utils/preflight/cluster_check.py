@@ -92,7 +92,7 @@ def facts(topology: Topology, observed: Observation, run_hosts: Sequence[str]) -
     """Return the facts about the running cluster that the module always returns, even if the topology is refused."""
     down = live_rules.down(topology, observed)
     return {
-        "lives": live_rules.is_running(observed),
+        "lives": observed.is_running,
         "leader": observed.leader,
         "hung": list(observed.hung),
         "down": down,

@@ -67,13 +67,9 @@ def blocked(results: Tested) -> Faults:
         sources = {source for host in hosts for source in targets[host, reason][1]}
         yield (
             hosts,
-            "no connection to TCP %s from %s: %s." % (_port_list(ports), ", ".join(source for source in results if source in sources), reason),
+            "no connection to TCP %s from %s: %s." % (", ".join(map(str, ports)), ", ".join(source for source in results if source in sources), reason),
             _REMEDIES.get(reason, _firewall_remedy(ports)),
         )
-
-
-def _port_list(ports: Sequence[int]) -> str:
-    return ", ".join(map(str, ports))
 
 
 def _firewall_remedy(ports: Sequence[int]) -> str:
@@ -99,4 +95,4 @@ def problems(results: Tested, down: Sequence[str] = ()) -> list[Finding]:
     """down: hosts whose daemons don't answer. The operator may exclude them with --limit, so they needn't be reachable."""
     excluded = set(down) - set(results)
     results = {host: {**result, "unreached": [failed for failed in result["unreached"] if failed["host"] not in excluded]} for host, result in results.items()}
-    return [finding for check in (wrong_address, blocked, taken_port) for finding in check(results)]
+    return wrong_address(results) + blocked(results) + taken_port(results)

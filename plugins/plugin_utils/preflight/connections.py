@@ -98,7 +98,7 @@ def _command(python: str, **options: Any) -> str:
     source = pathlib.Path(__file__).with_name("connection_probe.py").read_bytes()
     packed = base64.b64encode(zlib.compress(source, 9)).decode()
     program = "import base64, zlib; exec(zlib.decompress(base64.b64decode('%s')))" % packed
-    return " ".join(shlex.quote(word) for word in (python, "-sES", "-c", program, json.dumps(options)))
+    return shlex.join([python, "-sES", "-c", program, json.dumps(options)])
 
 
 def parse(stdout: str) -> Mapping[str, Any]:

@@ -37,7 +37,7 @@ def no_shell(host: str, message: str, remedy: str) -> Faults:
 
 
 @rule("host.root")
-def not_root(state: HostState, _python: str) -> Faults:
+def not_root(state: HostState) -> Faults:
     if state.uid != 0:
         yield (
             (state.host,),
@@ -58,7 +58,7 @@ def old_python(state: HostState, python: str) -> Faults:
 
 
 @rule("host.systemd")
-def old_systemd(state: HostState, _python: str) -> Faults:
+def old_systemd(state: HostState) -> Faults:
     if state.systemd < OLDEST_SYSTEMD:
         yield (
             (state.host,),
@@ -68,7 +68,7 @@ def old_systemd(state: HostState, _python: str) -> Faults:
 
 
 @rule("host.packages")
-def uninstallable_packages(state: HostState, _python: str) -> Faults:
+def uninstallable_packages(state: HostState) -> Faults:
     for package, reason in sorted(state.packages.items()) if state.uid == 0 else ():
         yield (
             (state.host,),
@@ -79,4 +79,4 @@ def uninstallable_packages(state: HostState, _python: str) -> Faults:
 
 def problems(state: HostState, python: str) -> List[Finding]:
     """Return the findings of a reachable host. `python` is the interpreter that Ansible would use."""
-    return [finding for check in (not_root, old_python, old_systemd, uninstallable_packages) for finding in check(state, python)]
+    return not_root(state) + old_python(state, python) + old_systemd(state) + uninstallable_packages(state)

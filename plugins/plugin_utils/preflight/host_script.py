@@ -226,14 +226,17 @@ def script(
     """Return the shell script to run as root on the host. `packages` have to be installed or available, each with a path that it provides."""
     from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.member_data import UNFINISHED
 
-    def words(paths: Sequence[str]) -> str:
-        return " ".join(shlex.quote(path) for path in paths)
-
-    parameters = {"not_ours": " ".join("! -name '%s'" % name for name in _OURS)}
-    parameters["test_table"] = TEST_TABLE
-    parameters = {**parameters, "restored": UNFINISHED, "member": words(member_paths), "node": words(node_paths), "directories": words(directories)}
-    try_packages = _PACKAGES % {"packages": words([word for package in packages for word in package])} if packages else ""
-    return "shown=''" + runs_script() + _SCRIPT % {"python": shlex.quote(python), **parameters} + try_packages
+    parameters = {
+        "python": shlex.quote(python),
+        "member": shlex.join(member_paths),
+        "node": shlex.join(node_paths),
+        "directories": shlex.join(directories),
+        "not_ours": " ".join("! -name '%s'" % name for name in _OURS),
+        "restored": UNFINISHED,
+        "test_table": TEST_TABLE,
+    }
+    try_packages = _PACKAGES % {"packages": shlex.join(word for package in packages for word in package)} if packages else ""
+    return "shown=''" + runs_script() + _SCRIPT % parameters + try_packages
 
 
 def runs_script() -> str:

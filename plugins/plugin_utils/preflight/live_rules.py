@@ -22,11 +22,6 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import r
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.running_rules import States, runs_with
 
 
-def is_running(observed: Observation) -> bool:
-    """Return whether there is a cluster to compare with: one with a leader that all healthy members agree on, or with a hung leader."""
-    return observed.is_running
-
-
 def known_nodes(observed: Observation) -> Tuple[str, ...]:
     """Return the names of the cluster's data nodes, from the assignment record and the shard map."""
     cluster = observed.cluster
@@ -136,12 +131,12 @@ def nodes_removed(topology: Topology, observed: Observation, _states: States) ->
 
 def _etcd_members(observed: Observation) -> Sequence[EtcdMember]:
     """Return the members of the running cluster. Members can only join one at a time, as learners, and not by a bootstrap configuration."""
-    return observed.etcd_members or () if is_running(observed) else ()
+    return observed.etcd_members or () if observed.is_running else ()
 
 
 @rule("live.member-added")
 def member_added(topology: Topology, observed: Observation, states: States) -> Faults:
-    if not is_running(observed) or observed.etcd_members is None:
+    if not observed.is_running or observed.etcd_members is None:
         return
     urls = {url for member in observed.etcd_members for url in member.peer_urls}
     for member in topology.members:
@@ -192,7 +187,7 @@ def member_identity(topology: Topology, observed: Observation, states: States) -
     for member_state in observed.members:
         if member_state.voting and member_state.etcd_leader:
             leaders.setdefault(member_state.etcd_leader, []).append(member_state.host)
-    if not is_running(observed) and len(leaders) > 1:
+    if not observed.is_running and len(leaders) > 1:
         yield (
             tuple(sorted(host for hosts in leaders.values() for host in hosts)),
             "they are %d clusters, each with a leader: %s. This happens when members return that were excluded from a restore."
@@ -235,7 +230,7 @@ def expected(findings: Sequence[Finding], topology: Topology, observed: Observat
 @rule("data.members-empty")
 def members_lost(topology: Topology, observed: Observation, states: States) -> Faults:
     """Refuse empty members if data nodes have data. An empty HoraeMeta would assign shards and table IDs from zero again, over the old files."""
-    if is_running(observed):
+    if observed.is_running:
         return
     empty = _empty_members(topology, states)
     nodes_with_data = [n for n in topology.nodes if n.host in states and states[n.host].node_holds]
@@ -264,7 +259,7 @@ def hosts_left_out(topology: Topology, observed: Observation, states: States) ->
     """Refuse to create a cluster on a part of its hosts. New members wait for each other and finally exit with code 0."""
     members = [states[member.host] for member in topology.members if member.host in states]
     # Without states no host was checked. Members with data belong to a cluster that only has to be started.
-    if is_running(observed) or not states or (members and all(state.member_holds for state in members)):
+    if observed.is_running or not states or (members and all(state.member_holds for state in members)):
         return
     missing = tuple(host for host in topology.hosts if host not in states)
     if missing:

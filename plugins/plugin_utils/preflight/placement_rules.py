@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations
 from types import MappingProxyType
-from typing import Any, DefaultDict, Dict, Iterator, List, Mapping, Sequence, Tuple
+from typing import Any, Callable, DefaultDict, Dict, Iterator, List, Mapping, Sequence, Tuple, TypeVar, Union
 from urllib.parse import urlsplit
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, by_value, rule
@@ -37,6 +37,8 @@ SERVICE_USERS = {"meta_proxy": "horaedb-proxy", "shard_keeper": "horaedb-keeper"
 SYSTEM = ("/bin", "/boot", "/lib", "/lib64", "/sbin", "/usr")
 # Usual parent directory by kind of directory.
 USUAL = {"data": "/var/lib", "state": "/var/lib", "log": "/var/log", "config": "/etc", "install": "/opt"}
+
+_Daemon = TypeVar("_Daemon", bound=Union[Member, Node])
 
 
 def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
@@ -65,8 +67,15 @@ def hosts_of(daemons: Sequence[Member | Node]) -> Tuple[str, ...]:
     return tuple(sorted({daemon.host for daemon in daemons}))
 
 
+def _grouped(daemons: Sequence[_Daemon], key: Callable[[_Daemon], str]) -> Dict[str, List[_Daemon]]:
+    groups: Dict[str, List[_Daemon]] = {}
+    for daemon in daemons:
+        groups.setdefault(key(daemon), []).append(daemon)
+    return groups
+
+
 def _is_single_machine(topology: Topology) -> bool:
-    return len(set(hosts_of(topology.members) + hosts_of(topology.nodes))) == 1
+    return len(hosts_of([*topology.members, *topology.nodes])) == 1
 
 
 def _address_fault(topology: Topology, address: str) -> str:
@@ -87,10 +96,7 @@ def _address_fault(topology: Topology, address: str) -> str:
 @rule("identity.address")
 def server_address(topology: Topology) -> Faults:
     """Check the address in the node's name {addr}:{grpc_port}. HoraeMeta connects to it, and heartbeats and locks contain it."""
-    nodes: DefaultDict[str, List[Node]] = defaultdict(list)
-    for node in topology.nodes:
-        nodes[_address_fault(topology, node.server_addr)].append(node)
-    for fault, faulty_nodes in nodes.items():
+    for fault, faulty_nodes in _grouped(topology.nodes, lambda node: _address_fault(topology, node.server_addr)).items():
         if fault:
             yield (
                 hosts_of(faulty_nodes),
@@ -118,10 +124,7 @@ def bind_address(topology: Topology) -> Faults:
 
 @rule("identity.duplicate")
 def one_identity_twice(topology: Topology) -> Faults:
-    by_name: DefaultDict[str, List[Node]] = defaultdict(list)
-    for node in topology.nodes:
-        by_name[node.name].append(node)
-    for name, nodes in by_name.items():
+    for name, nodes in _grouped(topology.nodes, lambda node: node.name).items():
         if len(nodes) > 1:
             yield (
                 hosts_of(nodes),
@@ -162,10 +165,7 @@ def advertised_address(topology: Topology) -> Faults:
 
 @rule("members.duplicate")
 def one_member_name_twice(topology: Topology) -> Faults:
-    by_name: DefaultDict[str, List[Member]] = defaultdict(list)
-    for member in topology.members:
-        by_name[member.name].append(member)
-    for name, members in by_name.items():
+    for name, members in _grouped(topology.members, lambda member: member.name).items():
         if len(members) > 1:
             yield hosts_of(members), "they share the member name %r." % name, "Give each its own horaemeta_node_name."
 
@@ -185,10 +185,7 @@ def even_members(topology: Topology) -> Faults:
 def machine_twice(topology: Topology, _observed: Any = None, states: Mapping[str, HostState] = MappingProxyType({})) -> Faults:
     """Find two names of one machine in a group. The inventory shows equal addresses; different addresses of one machine need `states`."""
     for daemons, variable in ((topology.members, "horaemeta_address"), (topology.nodes, "horaedb_address")):
-        by_address: DefaultDict[str, List[Member | Node]] = defaultdict(list)
-        for daemon in daemons:
-            by_address[daemon.address].append(daemon)
-        for address, duplicates in by_address.items():
+        for address, duplicates in _grouped(daemons, lambda daemon: daemon.address).items():
             if len(duplicates) > 1:
                 yield (
                     hosts_of(duplicates),

@@ -54,12 +54,12 @@ class StorageFacts:
         """No cluster is running and all members' disks are empty, so HoraeMeta would start from nothing."""
         members = self.topology.members
         all_empty = all(member.host in self.states and not self.states[member.host].member_holds for member in members)
-        return bool(members) and all_empty and not live_rules.is_running(self.observation)
+        return bool(members) and all_empty and not self.observation.is_running
 
     @property
     def new(self) -> bool:
         """No data node has ever joined the cluster."""
-        return self.fresh or (live_rules.is_running(self.observation) and not live_rules.known_nodes(self.observation))
+        return self.fresh or (self.observation.is_running and not live_rules.known_nodes(self.observation))
 
     def of(self, key: str) -> Any:
         """Return the first value of this key that isn't None."""

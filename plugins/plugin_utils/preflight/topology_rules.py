@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.placement_rules import hosts_of
 
 # Seconds without a heartbeat after which HoraeMeta forgets a node and its shards.
-FORGETS = 10
+NODE_EXPIRY = 10
 # Interval of heartbeats, as a part of the lease.
 HEARTBEAT = 2 / 3
 # Seconds. HoraeDB refuses a shorter TTL.
@@ -69,16 +69,16 @@ def topology_type(topology: Topology) -> Faults:
 def dynamic_store(topology: Topology) -> Faults:
     """Refuse local storage in dynamic topology, which moves shards between nodes. Acknowledged rows were lost (measured)."""
     local = [(node, node.store) for node in topology.nodes if node.store == "Local"]
-    yield from _local_under_dynamic(topology, local, "object store", "horaedb_object_store")
+    yield from _local_in_dynamic_topology(topology, local, "object store", "horaedb_object_store")
 
 
 @rule("dynamic.wal")
 def dynamic_wal(topology: Topology) -> Faults:
     local = [(node, node.wal) for node in topology.nodes if node.wal in ("Local", "RocksDB")]
-    yield from _local_under_dynamic(topology, local, "WAL", "horaedb_wal")
+    yield from _local_in_dynamic_topology(topology, local, "WAL", "horaedb_wal")
 
 
-def _local_under_dynamic(topology: Topology, local: Sequence[Tuple[Node, str]], label: str, variable: str) -> Faults:
+def _local_in_dynamic_topology(topology: Topology, local: Sequence[Tuple[Node, str]], label: str, variable: str) -> Faults:
     if local and topology.topology_type == "dynamic":
         kinds = by_value([(node.host, kind) for node, kind in local])
         yield (
@@ -131,7 +131,7 @@ def endpoint_direct(topology: Topology) -> Faults:
             yield (
                 (node.host,),
                 "meta_addr is %s, one of %d members: when it stops for %d s, HoraeMeta forgets the shards of every node that has it."
-                % (node.meta_addr, len(topology.members), FORGETS),
+                % (node.meta_addr, len(topology.members), NODE_EXPIRY),
                 "Set horaedb_meta_endpoint to proxy, or to the http:// URL of a load balancer in front of all members.",
             )
 
@@ -209,11 +209,11 @@ def lease_duration(topology: Topology) -> Faults:
 def long_lease(topology: Topology) -> Faults:
     for node in topology.nodes:
         lease = _lease(node)
-        if lease is not None and lease >= FORGETS:
+        if lease is not None and lease >= NODE_EXPIRY:
             interval = lease * HEARTBEAT
             yield (
                 (node.host,),
                 "with a lease of %s heartbeats are %.1f s apart. HoraeMeta forgets a node after %d s of silence, so a restart may take %.1f s only."
-                % (node.lease, interval, FORGETS, max(0.0, FORGETS - interval)),
+                % (node.lease, interval, NODE_EXPIRY, max(0.0, NODE_EXPIRY - interval)),
                 "Set horaedb_settings.cluster_deployment.meta_client.lease to 3s.",
             )

@@ -37,11 +37,12 @@ def service_lines(
     words = [*SANDBOX, *engine.run, "--name=" + name]
     # After its client was killed, podman's container may still exist.
     words.append("--replace" if engine.in_unit else "--ulimit=nofile=%d:%d" % (limit_nofile, limit_nofile))
-    words += ["--volume=%s:%s:ro" % ("@dir@", "@dir@")]
+    words.append("--volume=@dir@:@dir@:ro")
     words += ["--volume=%s:%s" % (path, path) for path in map(_mountable, writable)]
     # Only the names, because the client's environment has the values from the generation's file. The engine would parse that
     # file differently from systemd, and values on the command line are visible in the process list.
     words += ["--env=" + variable for variable in ("HORAE_GENERATION", *sorted(map(_variable, environment)))]
+    # Upstream's entrypoint starts Grafana and makes the data accessible to all users.
     words += [*options, "--entrypoint=" + program, "@image@", *arguments]
     lines = ["ExecStart=%s %s" % (_run(engine, _account(user), _account(group)), " \\\n    ".join([engine.path, *map(_word, words)]))]
     if not engine.in_unit:

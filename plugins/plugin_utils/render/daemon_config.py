@@ -54,9 +54,9 @@ def horaemeta_config(topology: Topology, host: str, settings: Optional[Mapping[s
     return merge(_file("horaemeta", member, derived), settings)
 
 
-def storage_table(value: Optional[Mapping[str, Any]], data_dir: str, local: str) -> Tree:
+def storage_table(value: Optional[Mapping[str, Any]], data_dir: str) -> Tree:
     """Return an object_store or wal table. Type Local or RocksDB gets the data directory, unless the table sets its own."""
-    kind = (value or {}).get("type", local)
+    kind = (value or {}).get("type", "Local")
     base = {"type": kind, "data_dir": data_dir} if kind in ("Local", "RocksDB") else {}
     return merge(base, value)
 
@@ -79,9 +79,9 @@ def horaedb_config(
         raise ValueError("%s is not a HoraeDB data node of this topology" % host)
     derived = {
         "tracing.dir": "%s/tracing" % node.data_dir,
-        "analytic.wal": storage_table(wal, node.data_dir, "Local"),
+        "analytic.wal": storage_table(wal, node.data_dir),
         "analytic.storage.disk_cache_dir": "%s/cache" % node.data_dir,
-        "analytic.storage.object_store": storage_table(object_store, node.data_dir, "Local"),
+        "analytic.storage.object_store": storage_table(object_store, node.data_dir),
         "cluster_deployment.mode": "WithMeta",
         "cluster_deployment.meta_client.lease": node.lease,
         "cluster_deployment.meta_client.timeout": META_TIMEOUT,

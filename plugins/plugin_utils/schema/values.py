@@ -20,8 +20,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.keys import
 
 _LONGEST = 60
 # TOML integers are signed, with 64 bits.
-_MOST = {"int": 2**63 - 1, "uint": 2**63 - 1, "u32": 2**32 - 1, "port": 65535}
-_LEAST = {"int": -(2**63), "uint": 0, "u32": 0, "port": 1}
+_MAXIMUM = {"int": 2**63 - 1, "uint": 2**63 - 1, "u32": 2**32 - 1, "port": 65535}
+_MINIMUM = {"int": -(2**63), "uint": 0, "u32": 0, "port": 1}
 # The values that Go's strconv.ParseBool accepts.
 _TRUE = ("1", "t", "T", "true", "TRUE", "True")
 _FALSE = ("0", "f", "F", "false", "FALSE", "False")
@@ -92,13 +92,13 @@ def describe_type(key: Key) -> str:
 
 
 def _bounds(key: Key) -> tuple[float, float]:
-    low = _LEAST.get(key.type, float("-inf")) if key.min is None else key.min
-    return low, _MOST.get(key.type, float("inf")) if key.max is None else key.max
+    low = _MINIMUM.get(key.type, float("-inf")) if key.min is None else key.min
+    return low, _MAXIMUM.get(key.type, float("inf")) if key.max is None else key.max
 
 
 def _range(key: Key) -> str:
     low, high = _bounds(key)
-    if high in (_MOST["int"], float("inf")):
+    if high in (_MAXIMUM["int"], float("inf")):
         return "" if low < 0 else " of %s or more" % low
     return " between %s and %s" % (low, high)
 
@@ -116,14 +116,14 @@ def fits(key: Key, value: Any) -> bool:
         "size": lambda candidate: _can_parse(size, candidate),
         "float": lambda candidate: (_is_int(candidate) or isinstance(candidate, float)) and low <= candidate <= high,
         "texts": lambda candidate: _is_list_of(candidate, lambda item: isinstance(item, str) and bool(item.strip())) and (bool(candidate) or not key.filled),
-        "u32s": lambda candidate: _is_list_of(candidate, lambda item: _is_int(item) and 0 <= item <= _MOST["u32"]),
+        "u32s": lambda candidate: _is_list_of(candidate, lambda item: _is_int(item) and 0 <= item <= _MAXIMUM["u32"]),
     }
     check = checks.get(key.type)
     return _is_int(value) and low <= value <= high if check is None else check(value)
 
 
-def _is_list_of(value: Any, fitting: Callable[[Any], bool]) -> bool:
-    return isinstance(value, list) and all(fitting(item) for item in value)
+def _is_list_of(value: Any, is_valid: Callable[[Any], bool]) -> bool:
+    return isinstance(value, list) and all(is_valid(item) for item in value)
 
 
 def from_text(key: Key, text: str) -> Any:
@@ -133,7 +133,7 @@ def from_text(key: Key, text: str) -> Any:
         if text not in _TRUE + _FALSE:
             raise ValueError
         value = text in _TRUE
-    elif key.type in _MOST:
+    elif key.type in _MAXIMUM:
         if not re.fullmatch(r"[+-]?[0-9]+", text):
             raise ValueError
         value = int(text)
@@ -155,7 +155,7 @@ def hint(key: Key, value: Any) -> str:
         if key.type == "size" and value.isdigit():
             return "Write a number of bytes without quotes."
         number = re.fullmatch(r"-?[0-9]+(\.[0-9]+)?", value)
-        if (key.type in _MOST or key.type == "float") and number or key.type == "bool" and value.lower() in ("true", "false"):
+        if (key.type in _MAXIMUM or key.type == "float") and number or key.type == "bool" and value.lower() in ("true", "false"):
             return "Remove the quotes."
         choices = {choice.lower(): choice for choice in key.choices}
         for nearest in difflib.get_close_matches(value.lower(), choices, 1):
