@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtime
@@ -20,6 +21,7 @@ from tests.unit.plugin_utils.preflight.live_cluster import (
     running_cluster,
     state,
     states,
+    unchanged,
     view_without,
     with_cluster,
     with_entry,
@@ -36,8 +38,13 @@ REMOTE_STATES = {
 DB4: Changes = {"db4": {"ansible_host": "192.0.2.24"}}
 
 
-def with_directory(owner: str, filled: bool = True, real: str = "/var/log/horaedb", path: str = "/var/log/horaedb") -> States:
-    return {**states(), "db1": state("db1", places={path: (owner, filled, real)})}
+def with_state(host: str, **values: Any) -> States:
+    """Return the states of all hosts, with other values on one host."""
+    return {**states(), host: state(host, **values)}
+
+
+def with_directory(owner: str, filled: bool = True, real: str = "/var/log/horaedb", **values: Any) -> States:
+    return with_state("db1", places={"/var/log/horaedb": (owner, filled, real)}, **values)
 
 
 CASES = [
@@ -90,62 +97,40 @@ CASES = [
         ["dynamic", "static", "horaemeta_topology_type"],
         transform=chain(with_entry(topology_type="dynamic"), with_cluster(record=None)),
     ),
-    LiveCase(
-        "static, node added",
-        {"live.nodes-added": {"db4"}},
-        ["192.0.2.24:8831", DB1, DB2, DB3, "horaedb"],
-        members={"*": {NODE_COUNT: 3}},
-        nodes=DB4,
-    ),
-    LiveCase(
-        "static, node added, complete view without a record",
-        {"live.nodes-added": {"db4"}},
-        ["192.0.2.24:8831", "forgotten"],
-        transform=with_cluster(record=None),
-        members={"*": {NODE_COUNT: 3}},
-        nodes=DB4,
+    *(
+        LiveCase("static, node added, " + name, {"live.nodes-added": {"db4"}}, words, transform, members={"*": {NODE_COUNT: 3}}, nodes=DB4)
+        for name, transform, words in (
+            ("with a record", unchanged, ["192.0.2.24:8831", DB1, DB2, DB3, "horaedb"]),
+            ("complete view without a record", with_cluster(record=None), ["192.0.2.24:8831", "forgotten"]),
+            ("a recorded node is missing from the view", with_cluster(view=view_without(DB2)), []),
+        )
     ),
     LiveCase(
         "static, node added and node count raised",
         {"live.nodes-added": {"db4"}, "live.node-count": CLUSTER},
         nodes=DB4,
     ),
-    LiveCase(
-        "static, node added while a recorded node is missing from the view",
-        {"live.nodes-added": {"db4"}},
-        transform=with_cluster(view=view_without(DB2)),
-        members={"*": {NODE_COUNT: 3}},
-        nodes=DB4,
-    ),
-    LiveCase(
-        "static, node removed",
-        {"live.nodes-removed": CLUSTER},
-        [DB3, "horaedb_server_addr", "horaedb_grpc_port"],
-        members={"*": {NODE_COUNT: 3}},
-        nodes={"db3": None},
-    ),
-    LiveCase(
-        "static, node removed, no record",
-        {"live.nodes-removed": CLUSTER},
-        [DB3],
-        transform=with_cluster(record=None),
-        members={"*": {NODE_COUNT: 3}},
-        nodes={"db3": None},
-    ),
-    LiveCase(
-        "static, node removed and its shards forgotten",
-        {"live.nodes-removed": CLUSTER},
-        [DB3],
-        transform=with_cluster(view=view_without(DB3)),
-        members={"*": {NODE_COUNT: 3}},
-        nodes={"db3": None},
+    *(
+        LiveCase(
+            "static, node removed, " + name,
+            {"live.nodes-removed": CLUSTER},
+            [DB3, "horaedb_server_addr", "horaedb_grpc_port"],
+            transform=transform,
+            members={"*": {NODE_COUNT: 3}},
+            nodes={"db3": None},
+        )
+        for name, transform in (
+            ("with a record", unchanged),
+            ("without a record", with_cluster(record=None)),
+            ("its shards are forgotten", with_cluster(view=view_without(DB3))),
+        )
     ),
     LiveCase(
         "a data node's inventory name points to a new machine",
         {"live.nodes-added": {"db2"}, "live.nodes-removed": CLUSTER},
         ["192.0.2.99:8831", "db2"],
         nodes={"db2": {"ansible_host": "192.0.2.99"}},
-        states={**states(), "db2": state("db2", runs={}, node_holds=False)},
+        states=with_state("db2", runs={}, node_holds=False),
     ),
     LiveCase(
         "a node that runs with another address and port",
@@ -208,20 +193,20 @@ CASES = [
         "a member of a running cluster lost its disk",
         {"live.member-empty": {"meta2"}},
         ["/var/lib/horaemeta/etcd", "horaemeta_replace=meta2"],
-        states={**states(), "meta2": state("meta2", member_holds=False)},
+        states=with_state("meta2", member_holds=False),
     ),
     LiveCase(
         "a lost member disk, data directory with a trailing slash",
         {"live.member-empty": {"meta2"}},
         ["/var/lib/horaemeta/etcd"],
-        states={**states(), "meta2": state("meta2", member_holds=False)},
+        states=with_state("meta2", member_holds=False),
         members={"*": {"horaemeta_data_dir": "/var/lib/horaemeta/"}},
     ),
     LiveCase(
         "a member has the disk of another member",
         {"live.member-identity": {"meta2"}},
         ["/var/lib/horaemeta", "(meta3)", "horaedb.cluster.replace_member -e horaemeta_replace=meta2"],
-        states={**states(), "meta2": state("meta2", member_id=next(member.id for member in running_cluster().etcd_members or () if member.name == "meta3"))},
+        states=with_state("meta2", member_id=next(member.id for member in running_cluster().etcd_members or () if member.name == "meta3")),
     ),
     LiveCase("another HTTP port of the members", {}, [], members={"*": {"horaemeta_http_port": 8081}}),
     LiveCase(
@@ -229,7 +214,7 @@ CASES = [
         {"live.ports": {"meta2"}},
         ["horaemeta_http_port is 2379", "still has as horaemeta_client_port", "Change horaemeta_client_port first"],
         members={"meta2": {"horaemeta_client_port": 2389, "horaemeta_http_port": 2379}},
-        states={**states(), "meta2": state("meta2", runs={"horaemeta": {"advertise-client-urls": "http://192.0.2.12:2379"}})},
+        states=with_state("meta2", runs={"horaemeta": {"advertise-client-urls": "http://192.0.2.12:2379"}}),
     ),
     LiveCase(
         "the keeper takes the former HTTP port in the same run",
@@ -242,13 +227,9 @@ CASES = [
         {"live.ports": {"meta2"}},
         ["2379", "2389", "2399"],
         members={"meta2": {"horaemeta_client_port": 2399}},
-        states={
-            **states(),
-            "meta2": state(
-                "meta2",
-                runs={"horaemeta": {"client-urls": "http://0.0.0.0:2389,http://0.0.0.0:2379", "advertise-client-urls": "http://192.0.2.12:2389"}},
-            ),
-        },
+        states=with_state(
+            "meta2", runs={"horaemeta": {"client-urls": "http://0.0.0.0:2389,http://0.0.0.0:2379", "advertise-client-urls": "http://192.0.2.12:2389"}}
+        ),
     ),
     LiveCase(
         "members excluded from a restore come back",
@@ -345,7 +326,7 @@ CASES = [
         "shared log directory owned by an unrelated user",
         {"paths.owner": {"db1"}},
         ["/var/log/horaedb", "tomcat"],
-        states={**states(), "db1": state("db1", runs=WITHOUT_PROXY["db1"], places={"/var/log/horaedb": ("tomcat", True, "/var/log/horaedb")})},
+        states=with_directory("tomcat", runs=WITHOUT_PROXY["db1"]),
         nodes={"db1": {"meta_proxy_log_dir": "/var/log/horaedb"}},
     ),
 ]
@@ -356,7 +337,7 @@ ACCEPTED = [
     LiveCase(
         "shared log directory owned by the proxy's user",
         {},
-        states={**states(), "db1": state("db1", runs=WITHOUT_PROXY["db1"], places={"/var/log/horaedb": ("horaedb-proxy", True, "/var/log/horaedb")})},
+        states=with_directory("horaedb-proxy", runs=WITHOUT_PROXY["db1"]),
         nodes={"db1": {"meta_proxy_log_dir": "/var/log/horaedb"}},
     ),
     LiveCase("a link to another disk", {}, states=with_directory("horaedb", real="/data/horaedb")),
@@ -388,7 +369,7 @@ ACCEPTED = [
             "an empty listed member that never started: " + reason,
             {},
             transform=with_etcd_members(EtcdMember(2, name, False, ("http://192.0.2.13:2380",))),
-            states={**states(), "meta3": state("meta3", member_holds=False)},
+            states=with_state("meta3", member_holds=False),
         )
         for reason, name in (("added later", ""), ("absent at bootstrap", "meta3"))
     ),
@@ -413,7 +394,7 @@ ACCEPTED = [
     LiveCase(
         "a node without data may be started with another user, on another directory",
         {},
-        states={**states(), "db2": state("db2", runs={})},
+        states=with_state("db2", runs={}),
         nodes={"db2": {"horaedb_user": "tsdb", "horaedb_data_dir": "/srv/horaedb"}},
     ),
     LiveCase("another HTTP port of the data nodes", {}, nodes={"*": {"horaedb_http_port": 5441}}),

@@ -194,26 +194,13 @@ PLACEMENT = [
         )
     ),
     *(
-        Case(
-            "data under " + path,
-            {"paths.temporary": {"db1"}},
-            [path, "horaedb_data_dir", "/var/lib/horaedb"],
-            nodes={"db1": {"horaedb_data_dir": path}},
-        )
-        for path in ("/tmp/horaedb", "/tmp", "/var/tmp/h", "/run/h", "/dev/shm/h", "/proc/h")
-    ),
-    Case(
-        "data under /tmp through a path with ..",
-        {"paths.temporary": {"db1"}},
-        ["/tmp/h", "horaedb_data_dir"],
-        nodes={"db1": {"horaedb_data_dir": "/var/lib/../../tmp/h"}},
-    ),
-    *(
-        Case("%s under /tmp" % variable, {"paths.temporary": {"db1"}}, ["/tmp/h", variable, suggested_path], nodes={"db1": {variable: "/tmp/h"}})
-        for variable, suggested_path in (
-            ("horaedb_log_dir", "/var/log/horaedb"),
-            ("horaedb_config_dir", "/etc/horaedb"),
-            ("horaedb_install_dir", "/opt/horaedb"),
+        Case("%s is %s" % (variable, path), {"paths.temporary": {"db1"}}, [resolved, variable, suggested_path], nodes={"db1": {variable: path}})
+        for variable, path, resolved, suggested_path in (
+            *(("horaedb_data_dir", path, path, "/var/lib/horaedb") for path in ("/tmp/horaedb", "/tmp", "/var/tmp/h", "/run/h", "/dev/shm/h", "/proc/h")),
+            ("horaedb_data_dir", "/var/lib/../../tmp/h", "/tmp/h", "/var/lib/horaedb"),
+            ("horaedb_log_dir", "/tmp/h", "/tmp/h", "/var/log/horaedb"),
+            ("horaedb_config_dir", "/tmp/h", "/tmp/h", "/etc/horaedb"),
+            ("horaedb_install_dir", "/tmp/h", "/tmp/h", "/opt/horaedb"),
         )
     ),
     Case(
@@ -240,21 +227,16 @@ PLACEMENT = [
         ["/root/horaedb", "horaedb_install_dir", "/opt/horaedb"],
         nodes={"db1": {"horaedb_install_dir": "/root/horaedb"}},
     ),
-    Case(
-        "the two daemons of a host in one directory",
-        {"paths.collide": {"one"}},
-        ["/srv/horae", "horaemeta_data_dir", "horaedb_data_dir"],
-        start=STANDALONE,
-        members={"one": {"horaemeta_data_dir": "/srv/horae"}},
-        nodes={"one": {"horaedb_data_dir": "/srv/horae"}},
-    ),
-    Case(
-        "nested data directories of two daemons",
-        {"paths.collide": {"one"}},
-        ["/srv/horae/db", "/srv/horae"],
-        start=STANDALONE,
-        members={"one": {"horaemeta_data_dir": "/srv/horae"}},
-        nodes={"one": {"horaedb_data_dir": "/srv/horae/db"}},
+    *(
+        Case(
+            "HoraeDB's data in HoraeMeta's directory: " + path,
+            {"paths.collide": {"one"}},
+            ["/srv/horae", path, "horaemeta_data_dir", "horaedb_data_dir"],
+            start=STANDALONE,
+            members={"one": {"horaemeta_data_dir": "/srv/horae"}},
+            nodes={"one": {"horaedb_data_dir": path}},
+        )
+        for path in ("/srv/horae", "/srv/horae/db")
     ),
     *(
         Case(

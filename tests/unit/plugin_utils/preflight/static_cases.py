@@ -4,100 +4,53 @@ from __future__ import annotations
 
 from tests.unit.helpers.model_inventory import CLUSTER, DB, META, REMOTE, Case
 from tests.unit.plugin_utils.preflight.placement_cases import PLACEMENT, STANDALONE
+from tests.unit.plugin_utils.preflight.wrong_settings import meta_settings, settings
 
 NODE_COUNT = "horaemeta_default_cluster_node_count"
+THREE_HOSTS = {"h%d" % n: {"ansible_host": "192.0.2.1%d" % n} for n in (1, 2, 3)}
+LOOPBACK = {"one": {"ansible_host": "127.0.0.1"}}
 
 
 def meta_client(**values: object) -> dict[str, object]:
-    return {"horaedb_settings": {"cluster_deployment": {"meta_client": values}}}
+    return settings("cluster_deployment.meta_client", values)
 
 
 def etcd_client(**values: object) -> dict[str, object]:
-    return {"horaedb_settings": {"cluster_deployment": {"etcd_client": values}}}
+    return settings("cluster_deployment.etcd_client", values)
 
 
 UNREADABLE = [
-    Case(
-        "a non-numeric port",
-        {"value.type": {"meta2"}},
-        ["meta2", "horaemeta_http_port", "'abc'", "whole number"],
-        members={"meta2": {"horaemeta_http_port": "abc"}},
+    *(
+        Case(name, {"value.type": {host}}, words, nodes={host: variables})
+        for name, host, variables, words in (
+            ("a boolean port", "db1", {"horaedb_http_port": True}, ["horaedb_http_port", "True"]),
+            ("a port out of range", "db1", {"horaedb_grpc_port": 70000}, ["horaedb_grpc_port", "70000", "65535"]),
+            ("port 0", "db1", {"horaedb_mysql_port": 0}, ["horaedb_mysql_port", "0"]),
+            ("an empty string", "db3", {"horaedb_data_dir": ""}, ["horaedb_data_dir", "''"]),
+            ("a list for a dictionary", "db2", {"horaedb_settings": ["x"]}, ["horaedb_settings", "a list", "dictionary"]),
+            ("JSON in an INI file", "db2", {"horaedb_settings": '{"server": {"auto_create_table": false}}'}, ["horaedb_settings", "INI", "False"]),
+            ("an address that only looks like IPv4", "db2", {"ansible_host": "192.0.2.256"}, ["ansible_host", "'192.0.2.256'", "IPv4"]),
+            ("a number for a list", "db2", etcd_client(server_addrs=5), ["horaedb_settings.cluster_deployment.etcd_client.server_addrs", "5", "list"]),
+            ("an unreadable value in the settings", "db1", settings("server.grpc_port", "x"), ["horaedb_settings.server.grpc_port", "'x'"]),
+            ("a removed table", "db1", settings("cluster_deployment.meta_client", None), ["horaedb_settings.cluster_deployment.meta_client.meta_addr", "None"]),
+            ("no WAL, without which HoraeDB panics", "db1", settings("analytic.wal", None), ["horaedb_settings.analytic.wal.type", "None"]),
+            ("storage without a type", "db1", {"horaedb_object_store": {"type": None}}, ["horaedb_object_store.type", "None"]),
+        )
     ),
-    Case("a boolean port", {"value.type": {"db1"}}, ["horaedb_http_port", "True"], nodes={"db1": {"horaedb_http_port": True}}),
-    Case(
-        "a port out of range",
-        {"value.type": {"db1"}},
-        ["horaedb_grpc_port", "70000", "65535"],
-        nodes={"db1": {"horaedb_grpc_port": 70000}},
+    *(
+        Case(name, {"value.type": {host}}, words, members={host: variables})
+        for name, host, variables, words in (
+            ("a non-numeric port", "meta2", {"horaemeta_http_port": "abc"}, ["meta2", "horaemeta_http_port", "'abc'", "whole number"]),
+            ("an unreadable value in the environment", "meta1", {"horaemeta_environment": {"HTTP_PORT": "x"}}, ["horaemeta_environment['HTTP_PORT']", "'x'"]),
+            ("a removed key with an unsafe upstream default", "meta1", meta_settings("data-dir", None), ["horaemeta_settings.data-dir", "None"]),
+        )
     ),
-    Case("port 0", {"value.type": {"db1"}}, ["horaedb_mysql_port", "0"], nodes={"db1": {"horaedb_mysql_port": 0}}),
     Case("a negative count", {"value.type": META}, [NODE_COUNT, "-1"], members={"*": {NODE_COUNT: -1}}),
-    Case("an empty string", {"value.type": {"db3"}}, ["horaedb_data_dir", "''"], nodes={"db3": {"horaedb_data_dir": ""}}),
-    Case(
-        "a list for a dictionary",
-        {"value.type": {"db2"}},
-        ["horaedb_settings", "a list", "dictionary"],
-        nodes={"db2": {"horaedb_settings": ["x"]}},
-    ),
-    Case(
-        "a JSON dictionary in an INI file",
-        {"value.type": {"db2"}},
-        ["horaedb_settings", "INI", "False"],
-        nodes={"db2": {"horaedb_settings": '{"server": {"auto_create_table": false}}'}},
-    ),
-    Case(
-        "an address that only looks like IPv4",
-        {"value.type": {"db2"}},
-        ["ansible_host", "'192.0.2.256'", "IPv4"],
-        nodes={"db2": {"ansible_host": "192.0.2.256"}},
-    ),
-    Case(
-        "a number for a list",
-        {"value.type": {"db2"}},
-        ["horaedb_settings.cluster_deployment.etcd_client.server_addrs", "5", "list"],
-        nodes={"db2": etcd_client(server_addrs=5)},
-    ),
-    Case(
-        "an unreadable value in the environment",
-        {"value.type": {"meta1"}},
-        ["horaemeta_environment['HTTP_PORT']", "'x'"],
-        members={"meta1": {"horaemeta_environment": {"HTTP_PORT": "x"}}},
-    ),
-    Case(
-        "an unreadable value in the settings",
-        {"value.type": {"db1"}},
-        ["horaedb_settings.server.grpc_port", "'x'"],
-        nodes={"db1": {"horaedb_settings": {"server": {"grpc_port": "x"}}}},
-    ),
     Case(
         "a member's unreadable name is not blamed on the nodes too",
         {"value.type": META},
         ["horaemeta_default_cluster_name", "None"],
         members={"*": {"horaemeta_default_cluster_name": None}},
-    ),
-    Case(
-        "a removed key with an unsafe upstream default",
-        {"value.type": {"meta1"}},
-        ["horaemeta_settings.data-dir", "None"],
-        members={"meta1": {"horaemeta_settings": {"data-dir": None}}},
-    ),
-    Case(
-        "a removed table",
-        {"value.type": {"db1"}},
-        ["horaedb_settings.cluster_deployment.meta_client.meta_addr", "None"],
-        nodes={"db1": {"horaedb_settings": {"cluster_deployment": {"meta_client": None}}}},
-    ),
-    Case(
-        "no WAL, without which HoraeDB panics",
-        {"value.type": {"db1"}},
-        ["horaedb_settings.analytic.wal.type", "None"],
-        nodes={"db1": {"horaedb_settings": {"analytic": {"wal": None}}}},
-    ),
-    Case(
-        "storage without a type",
-        {"value.type": {"db1"}},
-        ["horaedb_object_store.type", "None"],
-        nodes={"db1": {"horaedb_object_store": {"type": None}}},
     ),
     Case(
         "nodes with different endpoints",
@@ -213,10 +166,7 @@ CLUSTER_WIDE = [
         {"dynamic.store": {"db3"}},
         ["Local on db3", "horaedb_settings.analytic.storage.object_store on db3"],
         members={"*": {"horaemeta_topology_type": "dynamic"}},
-        nodes={
-            "*": REMOTE,
-            "db3": {"horaedb_settings": {"analytic": {"storage": {"object_store": {"type": "Local", "data_dir": "/var/lib/horaedb"}}}}},
-        },
+        nodes={"*": REMOTE, "db3": settings("analytic.storage.object_store", {"type": "Local", "data_dir": "/var/lib/horaedb"})},
     ),
     Case(
         "fewer shards than nodes",
@@ -332,19 +282,10 @@ ACCEPTED = [
     Case("three members and three data nodes", {}),
     Case("count and ports as strings from -e", {}, members={"*": {NODE_COUNT: "3", "horaemeta_http_port": "8080"}}),
     Case("standalone", {}, start=STANDALONE),
-    Case(
-        "standalone on loopback", {}, start=({"one": {"ansible_host": "127.0.0.1"}}, {"one": {"ansible_host": "127.0.0.1"}})
-    ),
+    Case("standalone on loopback", {}, start=(LOOPBACK, LOOPBACK)),
     Case("one host that binds to loopback", {}, start=STANDALONE, nodes={"one": {"horaedb_bind_addr": "127.0.0.1"}}),
     Case("direct with one member", {}, start=STANDALONE, nodes={"one": {"horaedb_meta_endpoint": "direct"}}),
-    Case(
-        "both daemons on each of three hosts",
-        {},
-        start=(
-            {"h%d" % n: {"ansible_host": "192.0.2.1%d" % n} for n in (1, 2, 3)},
-            {"h%d" % n: {"ansible_host": "192.0.2.1%d" % n} for n in (1, 2, 3)},
-        ),
-    ),
+    Case("both daemons on each of three hosts", {}, start=(THREE_HOSTS, THREE_HOSTS)),
     Case("names instead of addresses", {}, nodes={"db1": {"ansible_host": "db1.example.com"}}),
     Case("no ansible_host: the inventory name", {}, nodes={"db1": {"ansible_host": None}}),
     Case("a load balancer", {}, nodes={"*": {"horaedb_meta_endpoint": "http://meta.example.com:2379"}}),

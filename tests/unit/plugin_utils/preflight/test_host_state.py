@@ -32,11 +32,20 @@ from tests.unit.plugin_utils.preflight.live_cluster import RUNNING_CONFIGS, stat
 PYTHON = "/usr/bin/python3"
 
 
-def inspect_host(member_paths: Sequence[pathlib.Path], node_paths: Sequence[pathlib.Path], python: str = sys.executable) -> HostState:
-    text = script(python, [str(path) for path in member_paths], [str(path) for path in node_paths])
-    shell = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=True, timeout=30)
-    assert shell.stderr == ""
+def run_script(text: str, environment: Mapping[str, str] | None = None) -> HostState:
+    """Run the script on this machine. It must print no error and no secret."""
+    shell = subprocess.run(["/bin/sh"], input=text, env=environment, capture_output=True, text=True, check=True, timeout=30)
+    assert shell.stderr == "" and "canary" not in shell.stdout
     return parse("db1", shell.stdout)
+
+
+def inspect_host(member_paths: Sequence[pathlib.Path], node_paths: Sequence[pathlib.Path], python: str = sys.executable) -> HostState:
+    return run_script(script(python, [str(path) for path in member_paths], [str(path) for path in node_paths]))
+
+
+def daemon_settings(unit: pathlib.Path, environment: Mapping[str, str] | None = None) -> Mapping[str, Mapping[str, str]]:
+    """Return HostState.runs for a host on which every service has this unit."""
+    return run_script(script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit)), environment).runs
 
 
 def write(path: pathlib.Path, text: str) -> pathlib.Path:
@@ -88,9 +97,9 @@ def test_the_script_reports_owner_emptiness_and_target_of_each_directory(tmp_pat
     (tmp_path / "link").symlink_to(tmp_path / "a disk")
     (tmp_path / "empty").mkdir()
     folders = [str(tmp_path / name) for name in ("link", "empty", "none")]
-    shell = subprocess.run(["/bin/sh"], input=script(sys.executable, [], [], folders), capture_output=True, text=True, check=True, timeout=30)
+    places = run_script(script(sys.executable, [], [], folders)).places
     owner = tmp_path.owner()
-    assert parse("db1", shell.stdout).places == {folders[0]: (owner, True, str(tmp_path / "a disk")), folders[1]: (owner, False, folders[1])}
+    assert places == {folders[0]: (owner, True, str(tmp_path / "a disk")), folders[1]: (owner, False, folders[1])}
 
 
 def test_member_data_does_not_count_as_data_node_data(tmp_path: pathlib.Path) -> None:
@@ -121,11 +130,6 @@ def test_user_tables_or_a_record_mark_a_member_as_used(file_name: str, contents:
     assert inspect_host([tmp_path / "etcd"], []).member_used is used
 
 
-def test_replaced_data_are_not_in_use(tmp_path: pathlib.Path) -> None:
-    write(tmp_path / "replaced-20261223T080000Z" / "wal" / "1", "rows")
-    assert not inspect_host([], [tmp_path]).node_holds
-
-
 def test_an_interrupted_restore_is_detected(tmp_path: pathlib.Path) -> None:
     """If site.yml ignored it, new tables would get the ids and rows of lost tables."""
     assert not inspect_host([tmp_path / "etcd"], []).restored
@@ -133,8 +137,8 @@ def test_an_interrupted_restore_is_detected(tmp_path: pathlib.Path) -> None:
     assert inspect_host([tmp_path / "none" / "etcd", tmp_path / "etcd"], []).restored
 
 
-def test_caches_traces_and_empty_files_are_not_data(tmp_path: pathlib.Path) -> None:
-    for name in ("cache/sst_cache/a", "sst_cache/b", "tracing/c"):
+def test_caches_traces_replaced_data_and_empty_files_are_not_data(tmp_path: pathlib.Path) -> None:
+    for name in ("cache/sst_cache/a", "sst_cache/b", "tracing/c", "replaced-20261223T080000Z/wal/1"):
         write(tmp_path / name, "not data")
     write(tmp_path / "wal" / "empty", "")
     assert not inspect_host([], [tmp_path]).node_holds
@@ -202,13 +206,11 @@ def test_the_script_reports_the_running_configuration_without_secrets(tmp_path: 
         )
         systemctl = write(tmp_path / "bin" / "systemctl", "#!/bin/sh\n[ $1 = show ] && cat <<END\n%sEND\n" % systemctl_output)
         systemctl.chmod(0o755)
-        text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
         environment = {**os.environ, "PATH": "%s:%s" % (systemctl.parent, os.environ["PATH"])}
-        shell = subprocess.run(["/bin/sh"], input=text, env=environment, capture_output=True, text=True, check=True, timeout=30)
+        runs = daemon_settings(unit, environment)
         process.kill()
         proxy.kill()
-    assert shell.stderr == "" and "canary" not in shell.stdout
-    assert parse("db1", shell.stdout).runs == {
+    assert runs == {
         "horaedb": {
             "user": tmp_path.group(),
             "install_dir": str(tmp_path),
@@ -231,16 +233,9 @@ def test_a_stopped_daemons_configuration_counts_if_it_has_data(tmp_path: pathlib
     unit = write(tmp_path / "horaedb.service", "[Service]\nEnvironmentFile=%s/environment\n" % (tmp_path / "generations" / "last"))
     write(tmp_path / "generations" / "last" / "horaedb.toml", '[analytic.wal]\ntype = "Local"\ndata_dir = "%s"\n' % (tmp_path / "da ta"))
     write(tmp_path / "generations" / "last" / "environment", 'HORAEDB_SERVER_ADDR="db1.example.com"\nTOKEN="canary"\n')
-    text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
-
-    def runs() -> Mapping[str, Mapping[str, str]]:
-        shell = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=True, timeout=30)
-        assert "canary" not in shell.stdout
-        return parse("db1", shell.stdout).runs
-
-    assert runs() == {}
+    assert daemon_settings(unit) == {}
     write(tmp_path / "da ta" / "0" / "1.sst", "rows")
-    settings = runs()["horaedb"]
+    settings = daemon_settings(unit)["horaedb"]
     assert (settings["node.addr"], settings["analytic.wal.data_dir"]) == ("db1.example.com", str(tmp_path / "da ta"))
 
 
@@ -251,9 +246,7 @@ def test_a_members_configuration_does_not_inherit_the_units_last_section(tmp_pat
     write(generation / "horaemeta.service", "[Unit]\n[Service]\nStandardOutput=append:/srv/logs/horaemeta.log\n\n[Install]\nWantedBy=multi-user.target\n")
     write(generation / "horaemeta.toml", 'data-dir = "%s"\nhttp-port = 8080\n' % (tmp_path / "data"))
     write(tmp_path / "data" / "etcd" / "member", "metadata")
-    text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
-    shell = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=True, timeout=30)
-    settings = parse("meta1", shell.stdout).runs["horaemeta"]
+    settings = daemon_settings(unit)["horaemeta"]
     assert (settings["log_dir"], settings["data-dir"], settings["http-port"]) == ("/srv/logs", str(tmp_path / "data"), "8080")
 
 
@@ -261,12 +254,11 @@ def test_a_stopped_daemon_without_local_data_counts_once_it_was_ready(tmp_path: 
     """A data node on remote storage that was stopped for a move must not be mistaken for a new node."""
     unit = write(tmp_path / "horaedb.service", "[Service]\nEnvironmentFile=%s/environment\n" % (tmp_path / "generations" / "last"))
     write(tmp_path / "generations" / "last" / "horaedb.toml", '[analytic.wal]\ntype = "Kafka"\n')
-    text = script(sys.executable, [], []).replace("/etc/systemd/system/$1.service", str(unit))
-    for ready in (False, True):
-        if ready:
-            (tmp_path / "current").symlink_to("generations/last")
-        shell = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=True, timeout=30)
-        assert ("horaedb" in parse("db1", shell.stdout).runs) is ready
+    # HoraeMeta has the same unit here, so the script reads its file too.
+    write(tmp_path / "generations" / "last" / "horaemeta.toml", "")
+    assert "horaedb" not in daemon_settings(unit)
+    (tmp_path / "current").symlink_to("generations/last")
+    assert "horaedb" in daemon_settings(unit)
 
 
 def test_an_unreachable_host_finding_explains_when_limit_can_be_used() -> None:

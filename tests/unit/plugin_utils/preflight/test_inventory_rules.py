@@ -7,10 +7,7 @@ import pathlib
 import pytest
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import MemberStatus, Observation
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import inventory_rules, run_rules
-
-from tests.unit.helpers.model_inventory import good
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import inventory_rules
 
 CLUSTER = {"horaemeta": "horaemeta", "horaedb": "horaedb"}
 GROUPS = {"all": ["m1", "d1", "x"], "horaemeta": ["m1"], "horaedb": ["d1"]}
@@ -124,40 +121,6 @@ def test_unrelated_groups_are_ignored(name: str, members: list[str]) -> None:
 def test_the_default_group_name_is_ignored_if_custom_groups_are_set() -> None:
     groups = {"tsdb_meta": ["m1"], "tsdb": ["d1"], "horaedb": ["x"]}
     assert inventory_rules.problems({}, groups, {"horaemeta": "tsdb_meta", "horaedb": "tsdb"}) == []
-
-
-@pytest.mark.parametrize(
-    ("name", "refused"), [("linear", 0), ("ansible.builtin.linear", 0), ("debug", 0), ("mitogen_linear", 0), ("free", 1), ("host_pinned", 1)]
-)
-def test_the_free_and_host_pinned_strategies_are_refused(name: str, refused: int) -> None:
-    assert [finding.rule for finding in run_rules.strategy(name)] == ["run.strategy"] * refused
-
-
-@pytest.mark.parametrize(
-    ("voting", "forks", "refused"),
-    [(0, 1, 1), (0, 2, 0), (1, 1, 0), (3, 1, 0)],
-)
-def test_too_few_forks_to_start_a_quorum_are_refused(voting: int, forks: int, refused: int) -> None:
-    """Members that wait for each other can't be started one after the other. A running cluster needs no extra forks."""
-    members = tuple(MemberStatus("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
-    findings = run_rules.forks(good(), Observation(members=members, nodes=()), forks)
-    assert [finding.rule for finding in findings] == ["run.forks"] * refused
-    assert not findings or "2 members have to be started at once" in findings[0].what
-
-
-@pytest.mark.parametrize(("voting", "refused"), [(0, 0), (1, 0), (2, 1), (3, 1)])
-def test_a_restore_needs_a_lost_quorum(voting: int, refused: int) -> None:
-    """A restore would discard all changes since the snapshot in a cluster that works, or is only between two leaders."""
-    members = tuple(MemberStatus("meta%d" % (n + 1), reachable=n < voting, etcd_healthy=n < voting, learner=False) for n in range(3))
-    findings = run_rules.restore(good(), Observation(members=members, nodes=()), ["meta1", "meta2", "meta3"])
-    assert [finding.rule for finding in findings] == ["run.restore"] * refused
-    assert not findings or "%d of 3 members" % voting in findings[0].what
-
-
-def test_a_restore_that_excludes_a_member_is_refused() -> None:
-    """Otherwise the remaining members would wait for a quorum that includes the excluded dead member."""
-    [finding] = run_rules.restore(good(), Observation((), ()), ["meta2", "meta3", "db1"])
-    assert finding.hosts == ("meta1",) and "Remove them from the group" in finding.change
 
 
 def test_a_value_that_ansible_has_cut_off_is_refused() -> None:

@@ -6,7 +6,7 @@ import ast
 import pathlib
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
@@ -59,6 +59,17 @@ REBUILT = {**states(*MEMBERS, member_holds=False), **NODE_STATES}
 REBUILT_ELSEWHERE = {**REBUILT, **node_states("http://s3.example.org")}
 
 
+def deployed(**result_fields: Any) -> StorageFacts:
+    """Return the facts of a running cluster whose data nodes use the storage. It has the cluster's own mark, unless `owner` overrides that."""
+    return storage_facts(running_cluster(), NODE_STATES, **{"owner": OWN_MARK, **result_fields})
+
+
+def with_result_of(host: str, **result_fields: Any) -> StorageFacts:
+    """Return the facts of a new cluster in which one data node reports another result."""
+    facts = storage_facts()
+    return replace(facts, tried={**facts.tried, host: {**EMPTY_RESULT, **result_fields}})
+
+
 def members_only() -> Any:
     """Return members that have a leader but no data node yet, as when a role is used alone."""
     observation = running_cluster()
@@ -90,30 +101,24 @@ class Case:
     name: str
     facts: StorageFacts
     rules: Sequence[str] = ()
-    words: Sequence[str] = field(default_factory=list)
+    words: Sequence[str] = ()
 
     def __str__(self) -> str:
         return self.name
 
 
 BUCKET_FINDING = Finding("store.bucket", (), "no bucket.", "Make it.").to_dict()
-DB1_FAILS = {host: {**EMPTY_RESULT, "findings": [BUCKET_FINDING] if host == "db1" else []} for host in NODES}
 
 REFUSED = [
     Case("the same finding on all nodes", storage_facts(findings=[BUCKET_FINDING]), ["store.bucket"], ["db1, db2, db3: no bucket. Make it."]),
-    Case("a finding on one node", replace(storage_facts(), tried=DB1_FAILS), ["store.bucket"], ["db1: no bucket."]),
+    Case("a finding on one node", with_result_of("db1", findings=[BUCKET_FINDING]), ["store.bucket"], ["db1: no bucket."]),
     Case(
         "another prefix on one node",
-        replace(storage_facts(), tried={**storage_facts().tried, "db2": {**EMPTY_RESULT, "store": STORE + "2"}}),
+        with_result_of("db2", store=STORE + "2"),
         ["store.differs"],
         ["%s on db1, db3" % STORE, "%s2 on db2" % STORE, "horaedb_object_store"],
     ),
-    Case(
-        "other brokers on one node",
-        replace(storage_facts(), tried={**storage_facts().tried, "db2": {**EMPTY_RESULT, "wal": "Kafka j:9092"}}),
-        ["wal.differs"],
-        ["horaedb_wal"],
-    ),
+    Case("other brokers on one node", with_result_of("db2", wal="Kafka j:9092"), ["wal.differs"], ["horaedb_wal"]),
     Case(
         "another cluster's mark",
         storage_facts(owner=FOREIGN_MARK),
@@ -139,7 +144,7 @@ REFUSED = [
     ),
     Case(
         "a copy of the location in use",
-        storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, holds=True, store=STORE + "2"),
+        deployed(holds=True, store=STORE + "2"),
         ["store.copied"],
         [PLACE + "2 is a copy of %s," % PLACE, "horaedb.cluster.stop", "horaedb.cluster.site"],
     ),
@@ -150,7 +155,7 @@ REFUSED = [
     ),
     Case(
         "a copy with an updated mark while the original is in use",
-        storage_facts(running_cluster(), NODE_STATES, owner=dict(OWN_MARK, place=PLACE + "2"), holds=True, store=STORE + "2"),
+        deployed(owner=dict(OWN_MARK, place=PLACE + "2"), holds=True, store=STORE + "2"),
         ["store.copied"],
     ),
     Case(
@@ -166,17 +171,8 @@ REFUSED = [
         ["wal.joining"],
         ["db1", "db4", "group horaedb"],
     ),
-    Case(
-        "other brokers for a running cluster",
-        storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, wal="Kafka j:9092"),
-        ["wal.moved"],
-        ["brokers k:9092", "j:9092 have no topic"],
-    ),
-    Case(
-        "the brokers of another HoraeDB",
-        storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, wal="Kafka j:9092", topics=TOPICS, kafka="QkU3OE"),
-        ["wal.moved"],
-    ),
+    Case("other brokers for a running cluster", deployed(wal="Kafka j:9092"), ["wal.moved"], ["brokers k:9092", "j:9092 have no topic"]),
+    Case("the brokers of another HoraeDB", deployed(wal="Kafka j:9092", topics=TOPICS, kafka="QkU3OE"), ["wal.moved"]),
     Case(
         "unmarked objects of another place",
         storage_facts(running_cluster(), NODE_STATES, holds=True, store=STORE + "2"),
@@ -199,12 +195,7 @@ REFUSED = [
     Case("existing HoraeDB topics", storage_facts(topics=TOPICS), ["wal.topics"], ["manifest_data_0", "and 1 more", "boost_brokers", "kafka-topics.sh"]),
     Case("existing topics, only members run", storage_facts(members_only(), topics=TOPICS[:1]), ["wal.topics"], ["(manifest_data_0)"]),
     Case("existing topics and a foreign mark", storage_facts(topics=TOPICS, owner=FOREIGN_MARK), ["store.foreign", "wal.topics"]),
-    Case(
-        "a clock 12 s behind",
-        replace(storage_facts(), tried={**storage_facts().tried, "db2": {**EMPTY_RESULT, "offset": -12.4}}),
-        ["clock.apart"],
-        ["+12 s on db1, db3; +0 s on db2", "time service"],
-    ),
+    Case("a clock 12 s behind", with_result_of("db2", offset=-12.4), ["clock.apart"], ["+12 s on db1, db3; +0 s on db2", "time service"]),
 ]
 
 ACCEPTED = [
@@ -224,23 +215,20 @@ ACCEPTED = [
         storage_facts(running_cluster(), node_states("oss.example.com", kind="Aliyun"), store="Aliyun http://oss.example.com " + PLACE),
     ),
     Case("a bucket without a prefix", storage_facts(running_cluster(), node_states(prefix=""), store="S3 https://s3.example.com horaedb")),
-    Case("a WAL changed from Kafka to OBKV", storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, wal="Obkv http://o.example.com")),
+    Case("a WAL changed from Kafka to OBKV", deployed(wal="Obkv http://o.example.com")),
     Case(
         "a marked copy while all data nodes are stopped",
         storage_facts(nodes_stopped(), NODE_STATES, owner=OWN_MARK, holds=True, topics=TOPICS, store=STORE + "2"),
     ),
-    Case("takeover of a copy", storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, holds=True, taken=PLACE + "2", store=STORE + "2")),
-    Case("an old mark without a location", storage_facts(running_cluster(), NODE_STATES, owner=dict(OWN_MARK, place=""), holds=True)),
+    Case("takeover of a copy", deployed(holds=True, taken=PLACE + "2", store=STORE + "2")),
+    Case("an old mark without a location", deployed(owner=dict(OWN_MARK, place=""), holds=True)),
     Case("a data node that joins", facts_with_new_nodes("db4")),
     Case("a returning data node while another node needs a restart", facts_with_new_nodes(to_restart=("192.0.2.21:8831",))),
-    Case("own brokers under other names", storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, wal="Kafka j:9092", topics=TOPICS)),
-    Case("renamed brokers without a Kafka id", storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, wal="Kafka j:9092", topics=TOPICS, kafka=None)),
-    Case(
-        "renamed brokers and an old mark without a Kafka id",
-        storage_facts(running_cluster(), NODE_STATES, owner=dict(OWN_MARK, kafka=""), wal="Kafka j:9092", topics=TOPICS),
-    ),
-    Case("recreated brokers", storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, topics=TOPICS, kafka="QkU3OE")),
-    Case("more brokers", storage_facts(running_cluster(), NODE_STATES, owner=OWN_MARK, wal="Kafka j:9092, k:9092")),
+    Case("own brokers under other names", deployed(wal="Kafka j:9092", topics=TOPICS)),
+    Case("renamed brokers without a Kafka id", deployed(wal="Kafka j:9092", topics=TOPICS, kafka=None)),
+    Case("renamed brokers and an old mark without a Kafka id", deployed(owner=dict(OWN_MARK, kafka=""), wal="Kafka j:9092", topics=TOPICS)),
+    Case("recreated brokers", deployed(topics=TOPICS, kafka="QkU3OE")),
+    Case("more brokers", deployed(wal="Kafka j:9092, k:9092")),
     Case("takeover of another location", storage_facts(running_cluster(), NODE_STATES, taken=PLACE + "2", store=STORE + "2")),
     Case(
         "one member was replaced",
@@ -252,7 +240,7 @@ ACCEPTED = [
     ),
     Case("no object store to mark", storage_facts(store="", holds=None)),
     Case("topics can't be listed", storage_facts(topics=None)),
-    Case("clocks 9 s apart", replace(storage_facts(), tried={**storage_facts().tried, "db2": {**EMPTY_RESULT, "offset": 9.0}})),
+    Case("clocks 9 s apart", with_result_of("db2", offset=9.0)),
 ]
 
 
@@ -332,12 +320,8 @@ def test_a_clone_of_the_cluster_does_not_own_the_storage() -> None:
 
 def test_a_replaced_member_is_removed_from_the_owner_mark() -> None:
     """Otherwise another cluster that reuses the former member's machine is mistaken for this cluster."""
-    [first, *_others] = TOPOLOGY.members
     outdated_mark = dict(OWN_MARK, members={**OWN_MARK["members"], "http://192.0.2.99:2380": "0123456789abcdef"})
-    assert (
-        first.peer_url in owner_mark(storage_facts(running_cluster(), owner=outdated_mark))["members"]
-        and owner_mark(storage_facts(running_cluster(), owner=outdated_mark)) == OWN_MARK
-    )
+    assert owner_mark(storage_facts(running_cluster(), owner=outdated_mark)) == OWN_MARK
 
 
 RULE_ID = re.compile(r"(store|wal|disk|clock)\.[a-z]+(-[a-z]+)*")

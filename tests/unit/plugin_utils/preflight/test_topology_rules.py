@@ -20,17 +20,14 @@ def findings_of(case: Case) -> list[Finding]:
 
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_an_invalid_inventory_gets_the_expected_findings(case: Case) -> None:
-    check(findings_of(case), case.found, case.words)
+    findings = findings_of(case)
+    check(findings, case.found, case.words)
+    assert {finding.rule for finding in errors(findings)} == set(case.found) - WARNINGS
 
 
 @pytest.mark.parametrize("case", ACCEPTED, ids=str)
 def test_a_valid_inventory_has_no_findings(case: Case) -> None:
     assert [finding.sentence() for finding in findings_of(case)] == []
-
-
-@pytest.mark.parametrize("case", CASES, ids=str)
-def test_only_warnings_let_the_run_continue(case: Case) -> None:
-    assert {finding.rule for finding in findings_of(case)} - {finding.rule for finding in errors(findings_of(case))} == set(case.found) & WARNINGS
 
 
 @pytest.mark.parametrize("case", UNREADABLE, ids=str)

@@ -26,10 +26,6 @@ def environment(**values: Any) -> Variables:
     return {"horaedb_environment": values}
 
 
-def meta_environment(**values: Any) -> Variables:
-    return {"horaemeta_environment": values}
-
-
 S3 = {"type": "S3", "region": "r", "key_id": "id", "key_secret": "canary", "endpoint": "s3.example.com", "bucket": "b", "prefix": "p"}
 
 
@@ -42,6 +38,10 @@ KAFKA_CLIENT = {"boost_brokers": ["kafka.example.com:9092"]}
 
 def kafka(**values: Any) -> Variables:
     return {"horaedb_wal": {"type": "Kafka", "kafka": {"client": KAFKA_CLIENT}, **values}}
+
+
+def kafka_client(**values: Any) -> Variables:
+    return kafka(kafka={"client": values})
 
 
 OBKV = {
@@ -102,6 +102,7 @@ WRONG_VALUES = [
     ("analytic.max_bytes_per_write_batch", "1048576"),
     ("server.resp_compress_min_length", True),
     ("server.grpc_port", "8831"),
+    ("tracing.console.port", 70000),
     ("analytic.table_opts.write_buffer_size", 4294967296),
     ("analytic.table_opts.arena_block_size", "2MiB"),
     ("server.hotspot.write_cap", -1),
@@ -130,271 +131,162 @@ WRONG_VALUES = [
     ("cluster_deployment.mode", "withmeta"),
 ]
 
-# Name, variables, findings.
+# A table in horaedb_settings, its content, and the keys that it lacks.
+INCOMPLETE_TABLES = [
+    ("server.auth", {"enable": False}, ["auth_type", "source"]),
+    ("server.route_cache", {"enable": True, "ttl": "5s", "tti": "5s"}, ["capacity"]),
+    ("server.remote_client.compression", {"method": "Zstd"}, ["compress_min_length"]),
+    ("analytic.wal_encode", {"format": "Columnar"}, ["num_bytes_compress_threshold"]),
+    ("tracing.console", {}, ["port"]),
+    (ETCD + "tls", {"enable": True}, ["ca_cert_path", "client_key_path", "client_cert_path"]),
+    (ETCD + "tls", {**TLS, "client_key_path": ""}, ["client_key_path"]),
+]
+
+# Rule -> the variables, and the variable that the finding must name.
+SINGLE_MISTAKES = {
+    "settings.unknown": [
+        (settings("runtime.read-thread-num", 4), "horaedb_settings.runtime['read-thread-num']"),
+        (settings("limiter.rules", [{"type": "AnyQuery", "contents": []}]), "horaedb_settings.limiter.rules[0].contents"),
+        # Keys of another type of storage, or of another table.
+        (store(type="Aliyun"), "horaedb_object_store.region"),
+        ({"horaedb_object_store": {"type": "Local", "bucket": "b"}}, "horaedb_object_store.bucket"),
+        (kafka(kafka={"client": KAFKA_CLIENT, "create_replication_factor": 3}), "horaedb_wal.kafka.create_replication_factor"),
+        ({"horaedb_wal": {**obkv()["horaedb_wal"], "meta_namespace": {"ttl": "1d"}}}, "horaedb_wal.meta_namespace.ttl"),
+        (meta_settings("default-http-port", 8080), "horaemeta_settings['default-http-port']"),
+        (meta_settings("Http-Port", 8080), "horaemeta_settings['Http-Port']"),
+        (meta_settings("lease_sec", 10), "horaemeta_settings.lease_sec"),
+        (meta_settings("flow-limiter.limits", 1), "horaemeta_settings['flow-limiter'].limits"),
+        (meta_settings("cluster_deployment", {"mode": "WithMeta"}), "horaemeta_settings.cluster_deployment"),
+    ],
+    "settings.value": [
+        (
+            settings("server.remote_client.compression", {"compress_min_length": 1, "method": "ZSTD"}),
+            "horaedb_settings.server.remote_client.compression.method",
+        ),
+        (store(bucket=""), "horaedb_object_store.bucket"),
+        (store(key_secret=12345678), "horaedb_object_store.key_secret"),
+        (store(type="s3"), "horaedb_object_store.type"),
+        ({"horaedb_wal": {"type": "Redis"}}, "horaedb_wal.type"),
+        # The default build has no RocksDB.
+        ({"horaedb_wal": {"type": "RocksDB"}}, "horaedb_wal.type"),
+        (kafka_client(boost_brokers=[]), "horaedb_wal.kafka.client.boost_brokers"),
+        (kafka_client(boost_brokers="kafka.example.com:9092"), "horaedb_wal.kafka.client.boost_brokers"),
+        (kafka(data_namespace={"clean_period": 3600}), "horaedb_wal.data_namespace.clean_period"),
+        ({"horaedb_wal": {**obkv()["horaedb_wal"], "data_namespace": {"shard_num": "512"}}}, "horaedb_wal.data_namespace.shard_num"),
+        (meta_settings("etcd-log.level", "warning"), "horaemeta_settings['etcd-log'].level"),
+        (meta_settings("flow-limiter.limit", -1), "horaemeta_settings['flow-limiter'].limit"),
+        (meta_settings("log.level", 3), "horaemeta_settings.log.level"),
+    ],
+    "settings.missing": [
+        (settings("limiter.rules", [{}]), "horaedb_settings.limiter.rules[0].type"),
+        (settings("analytic.storage.object_store.timeout", {"timeout": "10s"}), "horaedb_object_store.timeout.io_timeout"),
+        (store(["region"]), "horaedb_object_store.region"),
+        (store(["key_secret"]), "horaedb_object_store.key_secret"),
+        ({"horaedb_wal": {"type": "Kafka"}}, "horaedb_wal.kafka.client.boost_brokers"),
+        (obkv(full_user_name=None), "horaedb_wal.obkv.full_user_name"),
+        (obkv(param_url=None), "horaedb_wal.obkv.param_url"),
+        (obkv(password=None), "horaedb_wal.obkv.password"),
+        (obkv(client={"sys_password": "canary"}), "horaedb_wal.obkv.client.sys_user_name"),
+    ],
+    "settings.together": [
+        # TLS with a plain HTTP address.
+        (
+            settings("cluster_deployment.etcd_client", {"tls": TLS, "server_addrs": ["http://etcd.example.com:2379"]}),
+            "horaedb_settings.cluster_deployment.etcd_client.server_addrs",
+        ),
+        ({**settings(ETCD + "tls", TLS), **environment(ETCD_ADDRS="http://etcd.example.com:2379")}, "horaedb_environment['ETCD_ADDRS']"),
+        # As long as the lock's TTL.
+        (settings(ETCD + "shard_lock_lease_check_interval", "30s"), "horaedb_settings.cluster_deployment.etcd_client.shard_lock_lease_check_interval"),
+    ],
+    "settings.unwise": [
+        # The capacity isn't a multiple of the page size.
+        (storage(disk_cache_capacity="100MiB"), "horaedb_settings.analytic.storage.disk_cache_capacity"),
+        (storage(disk_cache_capacity="1GiB", disk_cache_page_size="3MiB"), "horaedb_settings.analytic.storage.disk_cache_capacity"),
+        # Only an external etcd needs this file.
+        (meta_settings("etcd-ca-cert-path", "/c"), "horaemeta_settings['etcd-ca-cert-path']"),
+    ],
+    "settings.unused": [
+        (kafka_client(**KAFKA_CLIENT, socks5_proxy="p:1"), "horaedb_wal.kafka.client.socks5_proxy"),
+        (settings("server.grpc_server_cq_count", 40), "horaedb_settings.server.grpc_server_cq_count"),
+        (settings("analytic.remote_engine_client", {"max_retry": 7}), "horaedb_settings.analytic.remote_engine_client"),
+    ],
+}
+
+# Keys and values of horaemeta_settings.
+WRONG_META_VALUES = [
+    ("lease-sec", "10s"),
+    ("flow-limiter", True),
+    ("initial-cluster-state", "New"),
+    ("procedure-executing-batch-size", 0),
+    ("procedure-executing-batch-size", 4294967296),
+    ("client-urls", "https://0.0.0.0:2379"),
+    ("grpc-port", 0),
+    ("http-port", "8080"),
+    ("auto-compaction-mode", "weekly"),
+    ("enable-embed-etcd", False),
+]
+
+# Rule -> the daemon's environment, and the name and value of a variable in it.
+WRONG_ENVIRONMENT = {
+    "environment.unknown": [
+        ("horaedb_environment", "HORAEDB_SERVER_ADDRESS", "192.0.2.1"),
+        ("horaedb_environment", "etcd_addrs", "192.0.2.1:2379"),
+        ("horaedb_environment", "HORAEDB_HTTP_PORT", 5440),
+        # A variable of version 1.x.
+        ("horaedb_environment", "CERESDB_SERVER_ADDR", "192.0.2.1"),
+        # A variable of HoraeMeta.
+        ("horaedb_environment", "DEFAULT_CLUSTER_NODE_COUNT", 3),
+        # The real variable has no prefix.
+        ("horaemeta_environment", "HORAEMETA_HTTP_PORT", 8080),
+        ("horaemeta_environment", "DEFAULT_CLUSTER_NODES_COUNT", "3"),
+        ("horaemeta_environment", "AUTO-COMPACTION-MODE", "periodic"),
+        ("horaemeta_environment", "AUTO_COMPACTION_MODE", "periodic"),
+    ],
+    "environment.value": [
+        ("horaedb_environment", "HORAEDB_MAX_INPUT_SSTABLE_SIZE", "1200mb"),
+        ("horaedb_environment", "HORAEDB_COMPACT_PICK_BY_SEQ", "yes"),
+        ("horaemeta_environment", "LEVEL", "warning"),
+        ("horaemeta_environment", "LEASE_SEC", "10s"),
+        ("horaemeta_environment", "INITIAL_CLUSTER_STATE", "joined"),
+        ("horaemeta_environment", "ENABLE_EMBED_ETCD", "0"),
+    ],
+}
+
+# The variables, and the rule and last word of each finding.
 _ROWS = [
-    *((key, settings(key, value), [("settings.unknown", "horaedb_settings." + key)]) for key, value in UNKNOWN_KEYS),
-    *(("%s=%r" % (key, value), settings(key, value), [("settings.value", "horaedb_settings." + key)]) for key, value in WRONG_VALUES),
-    ("a key with a hyphen", settings("runtime.read-thread-num", 4), [("settings.unknown", "horaedb_settings.runtime['read-thread-num']")]),
+    *((settings(key, value), [("settings.unknown", "horaedb_settings." + key)]) for key, value in UNKNOWN_KEYS),
+    *((settings(key, value), [("settings.value", "horaedb_settings." + key)]) for key, value in WRONG_VALUES),
+    *((meta_settings(key, value), [("settings.value", "horaemeta_settings['%s']" % key)]) for key, value in WRONG_META_VALUES),
+    *(
+        (settings(table, content), [("settings.missing", "horaedb_settings.%s.%s" % (table, key)) for key in missing_keys])
+        for table, content, missing_keys in INCOMPLETE_TABLES
+    ),
+    *((variables, [(rule, variable)]) for rule, rows in SINGLE_MISTAKES.items() for variables, variable in rows),
+    *(({table: {name: value}}, [(rule, "%s['%s']" % (table, name))]) for rule, rows in WRONG_ENVIRONMENT.items() for table, name, value in rows),
     (
-        "a key in an array",
-        settings("limiter.rules", [{"type": "AnyQuery", "contents": []}]),
-        [("settings.unknown", "horaedb_settings.limiter.rules[0].contents")],
+        kafka_client(boost_broker="kafka.example.com:9092"),
+        [("settings.unknown", "horaedb_wal.kafka.client.boost_broker"), ("settings.missing", "horaedb_wal.kafka.client.boost_brokers")],
     ),
     (
-        "kafka.client.boost_broker",
-        {"horaedb_wal": {"type": "Kafka", "kafka": {"client": {"boost_broker": "kafka.example.com:9092"}}}},
-        [
-            ("settings.unknown", "horaedb_wal.kafka.client.boost_broker"),
-            ("settings.missing", "horaedb_wal.kafka.client.boost_brokers"),
-        ],
-    ),
-    ("default-http-port", meta_settings("default-http-port", 8080), [("settings.unknown", "horaemeta_settings['default-http-port']")]),
-    ("a port out of range", settings("tracing.console", {"port": 70000}), [("settings.value", "horaedb_settings.tracing.console.port")]),
-    ("an invalid etcd log level", meta_settings("etcd-log.level", "warning"), [("settings.value", "horaemeta_settings['etcd-log'].level")]),
-    ("HoraeMeta's log level in the environment", meta_environment(LEVEL="warning"), [("environment.value", "horaemeta_environment['LEVEL']")]),
-    ("HoraeMeta's key in another case", meta_settings("Http-Port", 8080), [("settings.unknown", "horaemeta_settings['Http-Port']")]),
-    (
-        "a method in capitals",
-        settings("server.remote_client.compression", {"compress_min_length": 1, "method": "ZSTD"}),
-        [("settings.value", "horaedb_settings.server.remote_client.compression.method")],
-    ),
-    ("a rule without its type", settings("limiter.rules", [{}]), [("settings.missing", "horaedb_settings.limiter.rules[0].type")]),
-    (
-        "auth is incomplete",
-        settings("server.auth", {"enable": False}),
-        [
-            ("settings.missing", "horaedb_settings.server.auth.auth_type"),
-            ("settings.missing", "horaedb_settings.server.auth.source"),
-        ],
-    ),
-    (
-        "route_cache is incomplete",
-        settings("server.route_cache", {"enable": True, "ttl": "5s", "tti": "5s"}),
-        [("settings.missing", "horaedb_settings.server.route_cache.capacity")],
-    ),
-    (
-        "wal_encode is incomplete",
-        settings("analytic.wal_encode", {"format": "Columnar"}),
-        [("settings.missing", "horaedb_settings.analytic.wal_encode.num_bytes_compress_threshold")],
-    ),
-    ("console without its port", settings("tracing.console", {}), [("settings.missing", "horaedb_settings.tracing.console.port")]),
-    (
-        "compression is incomplete",
-        settings("server.remote_client.compression", {"method": "Zstd"}),
-        [("settings.missing", "horaedb_settings.server.remote_client.compression.compress_min_length")],
-    ),
-    (
-        "an object store's timeout is incomplete",
-        settings("analytic.storage.object_store.timeout", {"timeout": "10s"}),
-        [("settings.missing", "horaedb_object_store.timeout.io_timeout")],
-    ),
-    (
-        "an object store's http is incomplete",
         store(http={"timeout": "60s"}),
-        [
-            ("settings.missing", "horaedb_object_store.http.pool_max_idle_per_host"),
-            ("settings.missing", "horaedb_object_store.http.keep_alive_timeout"),
-            ("settings.missing", "horaedb_object_store.http.keep_alive_interval"),
-        ],
+        [("settings.missing", "horaedb_object_store.http." + key) for key in ("pool_max_idle_per_host", "keep_alive_timeout", "keep_alive_interval")],
     ),
-    ("S3 without a region", store(["region"]), [("settings.missing", "horaedb_object_store.region")]),
-    ("S3 without a secret", store(["key_secret"]), [("settings.missing", "horaedb_object_store.key_secret")]),
-    ("S3 without a bucket", store(bucket=""), [("settings.value", "horaedb_object_store.bucket")]),
     (
-        "a misspelt secret",
         store(["key_secret"], key_secrte="canary"),
-        [
-            ("settings.unknown", "horaedb_object_store.key_secrte"),
-            ("settings.missing", "horaedb_object_store.key_secret"),
-        ],
-    ),
-    ("a secret that is a number", store(key_secret=12345678), [("settings.value", "horaedb_object_store.key_secret")]),
-    ("a region for Aliyun", {"horaedb_object_store": {**S3, "type": "Aliyun"}}, [("settings.unknown", "horaedb_object_store.region")]),
-    ("a bucket for Local", {"horaedb_object_store": {"type": "Local", "bucket": "b"}}, [("settings.unknown", "horaedb_object_store.bucket")]),
-    ("a lowercase store type", store(type="s3"), [("settings.value", "horaedb_object_store.type")]),
-    ("an unknown WAL type", {"horaedb_wal": {"type": "Redis"}}, [("settings.value", "horaedb_wal.type")]),
-    ("RocksDB in a build without it", {"horaedb_wal": {"type": "RocksDB"}}, [("settings.value", "horaedb_wal.type")]),
-    ("Kafka without brokers", {"horaedb_wal": {"type": "Kafka"}}, [("settings.missing", "horaedb_wal.kafka.client.boost_brokers")]),
-    (
-        "Kafka with an empty list of brokers",
-        {"horaedb_wal": {"type": "Kafka", "kafka": {"client": {"boost_brokers": []}}}},
-        [("settings.value", "horaedb_wal.kafka.client.boost_brokers")],
+        [("settings.unknown", "horaedb_object_store.key_secrte"), ("settings.missing", "horaedb_object_store.key_secret")],
     ),
     (
-        "Kafka brokers as a string",
-        {"horaedb_wal": {"type": "Kafka", "kafka": {"client": {"boost_brokers": "kafka.example.com:9092"}}}},
-        [("settings.value", "horaedb_wal.kafka.client.boost_brokers")],
-    ),
-    (
-        "Kafka's proxy",
-        {"horaedb_wal": {"type": "Kafka", "kafka": {"client": {**KAFKA_CLIENT, "socks5_proxy": "p:1"}}}},
-        [("settings.unused", "horaedb_wal.kafka.client.socks5_proxy")],
-    ),
-    (
-        "Kafka's key in the wrong table",
-        {"horaedb_wal": {"type": "Kafka", "kafka": {"client": KAFKA_CLIENT, "create_replication_factor": 3}}},
-        [("settings.unknown", "horaedb_wal.kafka.create_replication_factor")],
-    ),
-    ("Kafka's clean period", kafka(data_namespace={"clean_period": 3600}), [("settings.value", "horaedb_wal.data_namespace.clean_period")]),
-    ("OBKV without a user", obkv(full_user_name=None), [("settings.missing", "horaedb_wal.obkv.full_user_name")]),
-    ("OBKV without a URL", obkv(param_url=None), [("settings.missing", "horaedb_wal.obkv.param_url")]),
-    ("OBKV without a password", obkv(password=None), [("settings.missing", "horaedb_wal.obkv.password")]),
-    ("OBKV without its system user", obkv(client={"sys_password": "canary"}), [("settings.missing", "horaedb_wal.obkv.client.sys_user_name")]),
-    (
-        "OBKV's shards",
-        {"horaedb_wal": {**obkv()["horaedb_wal"], "data_namespace": {"shard_num": "512"}}},
-        [("settings.value", "horaedb_wal.data_namespace.shard_num")],
-    ),
-    (
-        "a data namespace key in the meta namespace",
-        {"horaedb_wal": {**obkv()["horaedb_wal"], "meta_namespace": {"ttl": "1d"}}},
-        [("settings.unknown", "horaedb_wal.meta_namespace.ttl")],
-    ),
-    (
-        "TLS without its files",
-        settings(ETCD + "tls", {"enable": True}),
-        [
-            ("settings.missing", "horaedb_settings.cluster_deployment.etcd_client.tls.ca_cert_path"),
-            ("settings.missing", "horaedb_settings.cluster_deployment.etcd_client.tls.client_key_path"),
-            ("settings.missing", "horaedb_settings.cluster_deployment.etcd_client.tls.client_cert_path"),
-        ],
-    ),
-    (
-        "TLS without its key",
-        settings(ETCD + "tls", {**TLS, "client_key_path": ""}),
-        [("settings.missing", "horaedb_settings.cluster_deployment.etcd_client.tls.client_key_path")],
-    ),
-    (
-        "TLS and http",
-        settings("cluster_deployment.etcd_client", {"tls": TLS, "server_addrs": ["http://etcd.example.com:2379"]}),
-        [("settings.together", "horaedb_settings.cluster_deployment.etcd_client.server_addrs")],
-    ),
-    (
-        "TLS and http in the environment",
-        {**settings(ETCD + "tls", TLS), **environment(ETCD_ADDRS="http://etcd.example.com:2379")},
-        [("settings.together", "horaedb_environment['ETCD_ADDRS']")],
-    ),
-    (
-        "a cache size that isn't a multiple of the default page size",
-        storage(disk_cache_capacity="100MiB"),
-        [("settings.unwise", "horaedb_settings.analytic.storage.disk_cache_capacity")],
-    ),
-    (
-        "a cache size that isn't a multiple of a custom page size",
-        storage(disk_cache_capacity="1GiB", disk_cache_page_size="3MiB"),
-        [("settings.unwise", "horaedb_settings.analytic.storage.disk_cache_capacity")],
-    ),
-    (
-        "a lock check interval that is too long",
-        settings(ETCD + "shard_lock_lease_check_interval", "30s"),
-        [("settings.together", "horaedb_settings.cluster_deployment.etcd_client.shard_lock_lease_check_interval")],
-    ),
-    ("an unused key", settings("server.grpc_server_cq_count", 40), [("settings.unused", "horaedb_settings.server.grpc_server_cq_count")]),
-    (
-        "an unused table",
-        settings("analytic.remote_engine_client", {"max_retry": 7}),
-        [("settings.unused", "horaedb_settings.analytic.remote_engine_client")],
-    ),
-    ("HoraeMeta's key with an underscore", meta_settings("lease_sec", 10), [("settings.unknown", "horaemeta_settings.lease_sec")]),
-    ("HoraeMeta's lease with a unit", meta_settings("lease-sec", "10s"), [("settings.value", "horaemeta_settings['lease-sec']")]),
-    ("HoraeMeta's key in a table", meta_settings("flow-limiter.limits", 1), [("settings.unknown", "horaemeta_settings['flow-limiter'].limits")]),
-    ("HoraeMeta's flow limiter", meta_settings("flow-limiter.limit", -1), [("settings.value", "horaemeta_settings['flow-limiter'].limit")]),
-    ("HoraeMeta's flow limiter as a boolean", meta_settings("flow-limiter", True), [("settings.value", "horaemeta_settings['flow-limiter']")]),
-    ("HoraeMeta's log level", meta_settings("log.level", 3), [("settings.value", "horaemeta_settings.log.level")]),
-    ("HoraeMeta's state", meta_settings("initial-cluster-state", "New"), [("settings.value", "horaemeta_settings['initial-cluster-state']")]),
-    (
-        "HoraeMeta's batch size",
-        meta_settings("procedure-executing-batch-size", 0),
-        [("settings.value", "horaemeta_settings['procedure-executing-batch-size']")],
-    ),
-    (
-        "HoraeMeta's batch size beyond u32",
-        meta_settings("procedure-executing-batch-size", 4294967296),
-        [("settings.value", "horaemeta_settings['procedure-executing-batch-size']")],
-    ),
-    ("HoraeMeta's URL with TLS", meta_settings("client-urls", "https://0.0.0.0:2379"), [("settings.value", "horaemeta_settings['client-urls']")]),
-    ("HoraeMeta's gRPC port", meta_settings("grpc-port", 0), [("settings.value", "horaemeta_settings['grpc-port']")]),
-    ("HoraeMeta's compaction mode", meta_settings("auto-compaction-mode", "weekly"), [("settings.value", "horaemeta_settings['auto-compaction-mode']")]),
-    ("HoraeMeta without the embedded etcd", meta_settings("enable-embed-etcd", False), [("settings.value", "horaemeta_settings['enable-embed-etcd']")]),
-    ("files of an external etcd", meta_settings("etcd-ca-cert-path", "/c"), [("settings.unwise", "horaemeta_settings['etcd-ca-cert-path']")]),
-    (
-        "a HoraeDB key in HoraeMeta's settings",
-        meta_settings("cluster_deployment", {"mode": "WithMeta"}),
-        [("settings.unknown", "horaemeta_settings.cluster_deployment")],
-    ),
-    ("HoraeMeta's port as a string", meta_settings("http-port", "8080"), [("settings.value", "horaemeta_settings['http-port']")]),
-    ("a misspelt variable", environment(HORAEDB_SERVER_ADDRESS="192.0.2.1"), [("environment.unknown", "horaedb_environment['HORAEDB_SERVER_ADDRESS']")]),
-    ("a lowercase variable", environment(etcd_addrs="192.0.2.1:2379"), [("environment.unknown", "horaedb_environment['etcd_addrs']")]),
-    (
-        "an unknown variable with the daemon's prefix",
-        environment(HORAEDB_HTTP_PORT=5440),
-        [("environment.unknown", "horaedb_environment['HORAEDB_HTTP_PORT']")],
-    ),
-    (
-        "a variable with a superfluous daemon prefix",
-        meta_environment(HORAEMETA_HTTP_PORT=8080),
-        [("environment.unknown", "horaemeta_environment['HORAEMETA_HTTP_PORT']")],
-    ),
-    ("a variable of 1.x", environment(CERESDB_SERVER_ADDR="192.0.2.1"), [("environment.unknown", "horaedb_environment['CERESDB_SERVER_ADDR']")]),
-    (
-        "a variable of the other daemon",
-        environment(DEFAULT_CLUSTER_NODE_COUNT=3),
-        [("environment.unknown", "horaedb_environment['DEFAULT_CLUSTER_NODE_COUNT']")],
-    ),
-    (
-        "a size that HoraeDB can't read",
-        environment(HORAEDB_MAX_INPUT_SSTABLE_SIZE="1200mb"),
-        [("environment.value", "horaedb_environment['HORAEDB_MAX_INPUT_SSTABLE_SIZE']")],
-    ),
-    (
-        "a boolean that HoraeDB can't read",
-        environment(HORAEDB_COMPACT_PICK_BY_SEQ="yes"),
-        [("environment.value", "horaedb_environment['HORAEDB_COMPACT_PICK_BY_SEQ']")],
-    ),
-    (
-        "an unknown variable together with an invalid address",
         environment(HORAEDB_SERVER_ADDR="192.0.2.21:8831", HORAEDB_DEFAULT_CATALOGUE="x"),
-        [
-            ("identity.address", "node"),
-            ("environment.unknown", "horaedb_environment['HORAEDB_DEFAULT_CATALOGUE']"),
-        ],
+        [("identity.address", "node"), ("environment.unknown", "horaedb_environment['HORAEDB_DEFAULT_CATALOGUE']")],
     ),
-    ("HoraeMeta's lease with a unit in the environment", meta_environment(LEASE_SEC="10s"), [("environment.value", "horaemeta_environment['LEASE_SEC']")]),
+    ({"horaedb_version": "v2.1.0"}, [("settings.version", "horaedb_version")]),
+    # Newer and older than all schemas.
+    ({"horaedb_version": "2.4.0"}, [("settings.schema", "2.1.0")]),
+    ({"horaemeta_version": "1.3.0"}, [("settings.schema", "2.1.0")]),
+    # The version doesn't have this table yet.
     (
-        "HoraeMeta's choice in the environment",
-        meta_environment(INITIAL_CLUSTER_STATE="joined"),
-        [("environment.value", "horaemeta_environment['INITIAL_CLUSTER_STATE']")],
-    ),
-    (
-        "HoraeMeta's misspelt variable",
-        meta_environment(DEFAULT_CLUSTER_NODES_COUNT="3"),
-        [("environment.unknown", "horaemeta_environment['DEFAULT_CLUSTER_NODES_COUNT']")],
-    ),
-    (
-        "HoraeMeta's compaction mode in the environment",
-        {"horaemeta_environment": {"AUTO-COMPACTION-MODE": "periodic"}},
-        [("environment.unknown", "horaemeta_environment['AUTO-COMPACTION-MODE']")],
-    ),
-    (
-        "HoraeMeta's compaction mode in the environment, with underscores",
-        meta_environment(AUTO_COMPACTION_MODE="periodic"),
-        [("environment.unknown", "horaemeta_environment['AUTO_COMPACTION_MODE']")],
-    ),
-    (
-        "HoraeMeta without the embedded etcd in the environment",
-        meta_environment(ENABLE_EMBED_ETCD="0"),
-        [("environment.value", "horaemeta_environment['ENABLE_EMBED_ETCD']")],
-    ),
-    ("an invalid version", {"horaedb_version": "v2.1.0"}, [("settings.version", "horaedb_version")]),
-    ("a version newer than all schemas", {"horaedb_version": "2.4.0"}, [("settings.schema", "2.1.0")]),
-    ("a version older than all schemas", {"horaemeta_version": "1.3.0"}, [("settings.schema", "2.1.0")]),
-    (
-        "a table that the version doesn't have yet",
         {"horaedb_version": "2.0.0", **settings("server.auth", {"enable": False, "auth_type": "file", "source": ""})},
-        [
-            ("settings.schema", "2.1.0"),
-            ("settings.unknown", "horaedb_settings.server.auth"),
-        ],
+        [("settings.schema", "2.1.0"), ("settings.unknown", "horaedb_settings.server.auth")],
     ),
 ]
-CASES = [(name, "meta" if min(variables).startswith("horaemeta") else "db", variables, findings) for name, variables, findings in _ROWS]
+CASES = [(" ".join(findings[0]), "meta" if min(variables).startswith("horaemeta") else "db", variables, findings) for variables, findings in _ROWS]
