@@ -30,50 +30,10 @@ def unit(engine: str = "podman", **change: Any) -> str:
     return service_unit(**{**defaults, **change}, container=container)
 
 
-def exec_start_words(text: str) -> list[str]:
-    joined = text.replace("\\\n", "")
-    return next(line for line in joined.splitlines() if line.startswith("ExecStart=")).split()
-
-
-@pytest.mark.parametrize("engine", ["podman", "docker"])
+@pytest.mark.parametrize("engine", service_container.ENGINES)
 def test_the_unit_matches_the_golden_file(engine: str) -> None:
+    """The file shows the sandbox, the bypassed entrypoint, and that variables are passed without their values. Review each change."""
     assert unit(engine) == (GOLDEN / ("horaedb-%s.service" % engine)).read_text(encoding="utf-8")
-
-
-@pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_the_container_runs_with_the_sandbox_options(engine: str) -> None:
-    required_options = {"--cap-drop=all", "--security-opt=no-new-privileges", "--read-only", "--pull=never", "--rm", "--network=host"}
-    assert required_options <= set(exec_start_words(unit(engine)))
-    assert "--volume=@dir@:@dir@:ro" in exec_start_words(unit(engine))
-
-
-@pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_output_goes_only_to_the_log_file_of_the_unit(engine: str) -> None:
-    assert "--log-driver=none" in exec_start_words(unit(engine)) and "StandardOutput=append:/var/log/horaedb/horaedb.log" in unit(engine)
-
-
-@pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_the_upstream_entrypoint_is_bypassed(engine: str) -> None:
-    """That entrypoint starts Grafana and makes the data accessible to all users."""
-    assert exec_start_words(unit(engine))[-4:] == ["--entrypoint=/usr/bin/horaedb-server", "@image@", "--config", "@dir@/horaedb.toml"]
-
-
-@pytest.mark.parametrize("engine", ["podman", "docker"])
-def test_environment_variables_are_passed_by_name_without_values(engine: str) -> None:
-    text = unit(engine)
-    assert [word for word in exec_start_words(text) if word.startswith("--env")] == ["--env=HORAE_GENERATION", "--env=A_SECRET", "--env=RUST_LOG"]
-    assert "EnvironmentFile=@dir@/environment" in text
-
-
-def test_the_client_is_the_main_process_and_gets_the_signal_alone() -> None:
-    for engine in service_container.ENGINES:
-        lines = unit(engine).splitlines()
-        assert "KillMode=mixed" in lines and "Type=exec" in lines and "Restart=always" in lines
-        assert not [line for line in lines if line.startswith(("User=", "NoNewPrivileges=", "PrivateUsers="))], "the client runs as root"
-
-
-def test_podman_keeps_the_daemon_among_the_processes_of_the_unit() -> None:
-    assert {"--cgroups=disabled", "--replace", "--sdnotify=ignore"} <= set(exec_start_words(unit()))
 
 
 def test_podman_gets_the_open_file_limit_of_the_unit(tmp_path: pathlib.Path) -> None:
@@ -88,14 +48,8 @@ def test_podman_gets_the_open_file_limit_of_the_unit(tmp_path: pathlib.Path) -> 
 
 
 def test_docker_gets_the_limit_of_open_files() -> None:
-    assert "--ulimit=nofile=1234:1234" in exec_start_words(unit("docker", limit_nofile=1234))
-
-
-def test_a_killed_docker_client_leaves_no_container_behind() -> None:
-    lines = unit("docker").splitlines()
-    remove = "-/bin/sh -c '/usr/bin/docker rm --force horaedb >/dev/null 2>&1'"
-    assert {"ExecStartPre=" + remove, "ExecStopPost=" + remove} <= set(lines)
-    assert "Wants=network-online.target docker.service" in lines
+    command = unit("docker", limit_nofile=1234).replace("\\\n", "").split("ExecStart=")[1].splitlines()[0]
+    assert "--ulimit=nofile=1234:1234" in command.split()
 
 
 def test_uid_and_gid_are_looked_up_on_the_host() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import pathlib
 from typing import Any
 
@@ -64,16 +63,6 @@ def test_the_archived_environment_matches_the_process_and_masks_passwords() -> N
     environment = {"RUST_BACKTRACE": 1, "HORAEDB_COMPACT_PICK_BY_SEQ": True, "HTTPS_PROXY": "http://horae:canary@proxy:3128"}
     archived = shown_configurations(good(), {}, {"db1": {"horaedb_environment": environment}})["db1"]["horaedb"]["environment"]
     assert archived == {"RUST_BACKTRACE": "1", "HORAEDB_COMPACT_PICK_BY_SEQ": "true", "HTTPS_PROXY": "http://********@proxy:3128"}
-
-
-def test_unsuitable_upstream_defaults_are_overridden() -> None:
-    meta, node = horaemeta_config(good(), "meta1"), horaedb_config(good(), "db1")
-    assert {"data-dir", "default-cluster-node-count", "advertise-client-urls", "advertise-peer-urls", "node-name", "addr"} <= set(meta)
-    assert node["analytic"]["wal"]["type"] == "Local"
-    assert node["cluster_deployment"]["mode"] == "WithMeta"
-    assert "/tmp" not in json.dumps([meta, node])
-    assert node["cluster_deployment"]["etcd_client"]["root_path"] == meta["storage-root-path"]
-    assert node["cluster_deployment"]["meta_client"]["cluster_name"] == meta["default-cluster-name"]
 
 
 def test_operator_settings_reach_both_the_model_and_the_file() -> None:

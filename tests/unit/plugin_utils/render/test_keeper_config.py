@@ -20,22 +20,17 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.horaedb.cluster.plugins.filter.cluster import FilterModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import operation_lock
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, defaults
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import keeper_config
 
 from tests.unit.helpers.keeper_world import ROLE, decisions, service
+from tests.unit.helpers.model_inventory import MEMBERS, NODES, Case
 
 FILTERS = FilterModule().filters()
 SPEC = {"port": 12380, "silence": 2.5, "silence_locked": 6.0, "user": "k", "state_dir": "/var/lib/k", "log_dir": "/var/log/k"}
 
 
-def topology(members: int = 3, nodes: int = 3, **node_variables: Any) -> Topology:
-    def hosts(prefix: str, count: int, roles: tuple[str, ...], **changes: Any) -> dict[str, dict[str, Any]]:
-        base = {name: value for role in roles for name, value in defaults(role).items()}
-        octet = 10 if prefix == "meta" else 20
-        return {"%s%d" % (prefix, n): {**base, "ansible_host": "192.0.2.%d" % (octet + n), **changes} for n in range(1, count + 1)}
-
-    built = build(hosts("meta", members, MEMBER_ROLES), hosts("db", nodes, NODE_ROLES, **node_variables))
+def topology(members: int = 3, **node_variables: Any) -> Topology:
+    built = Case("", {}, start=(dict(list(MEMBERS.items())[:members]), NODES), nodes={"*": node_variables}).built()
     assert built.unreadable == []
     return built.topology
 
@@ -158,8 +153,6 @@ def test_only_a_process_that_is_old_enough_is_killed(tmp_path: pathlib.Path, age
 
 def test_changed_helper_units_give_the_keeper_a_new_generation(monkeypatch: pytest.MonkeyPatch) -> None:
     """Otherwise systemd would keep the old units after an upgrade of the collection."""
-    from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import keeper_config
-
     before = keeper_files(topology(1))["environment"]
     monkeypatch.setattr(keeper_config, "KILL_REQUEST", "/run/elsewhere")
     assert before and keeper_files(topology(1))["environment"] != before

@@ -120,10 +120,7 @@ def test_the_inventories_have_no_finding(inventory: str) -> None:
     [file] = (ROOT / "inventories" / inventory / "group_vars").rglob("*.yml")
     variables = yaml.safe_load(file.read_text(encoding="utf-8"))
     count = variables.get("horaemeta_default_cluster_node_count", len(NODES))
-    selected_hosts = ({name: {} for name in list(MEMBERS)[:count]}, {name: {} for name in list(NODES)[:count]})
-    start = tuple(
-        {name: {**all_hosts[name], **variables} for name in names} for names, all_hosts in zip(selected_hosts, (MEMBERS, NODES), strict=True)
-    )
+    start = tuple({name: {**hosts[name], **variables} for name in list(hosts)[:count]} for hosts in (MEMBERS, NODES))
     assert [finding.sentence() for finding in judged(start=start)] == []
 
 

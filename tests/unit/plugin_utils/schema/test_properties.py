@@ -100,11 +100,15 @@ def walk(table: Table, tree: dict[str, Any], path: tuple[Any, ...] = ()) -> Iter
 
 
 def with_value(tree: dict[str, Any], path: tuple[Any, ...], value: Any) -> dict[str, Any]:
+    """Return a copy of the tree with this value at the path. None removes the key."""
     changed = copy.deepcopy(tree)
     inner: Any = changed
     for step in path[:-1]:
         inner = inner[step]
-    inner[path[-1]] = value
+    if value is None:
+        del inner[path[-1]]
+    else:
+        inner[path[-1]] = value
     return changed
 
 
@@ -149,7 +153,7 @@ def test_every_missing_required_key_is_reported(kinds: tuple[str, ...]) -> None:
     required = [path for path, node in walk(root, tree) if isinstance(node, Key) and node.required]
     assert len(required) >= 5
     for path in required:
-        assert [problem.path for problem in errors_of("horaedb", without(tree, path))] == [path]
+        assert [problem.path for problem in errors_of("horaedb", with_value(tree, path, None))] == [path]
 
 
 MINIMAL_VALUES = {
@@ -178,12 +182,3 @@ def minimal_tree(table: Table, kinds: tuple[str, ...]) -> dict[str, Any]:
         elif isinstance(node, Key) and (node.required or table.complete):
             tree[name] = MINIMAL_VALUES.get(node.type) or node.choices[0]
     return tree
-
-
-def without(tree: dict[str, Any], path: tuple[Any, ...]) -> dict[str, Any]:
-    changed = copy.deepcopy(tree)
-    inner: Any = changed
-    for step in path[:-1]:
-        inner = inner[step]
-    del inner[path[-1]]
-    return changed
