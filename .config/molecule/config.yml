@@ -1,5 +1,5 @@
 ---
-# What all scenarios share; molecule merges a scenario's own molecule.yml over it.
+# Settings for all scenarios. Molecule merges a scenario's own molecule.yml over it.
 prerun: false # else molecule installs a copy of the collection, and that copy is what gets tested
 driver:
   name: default

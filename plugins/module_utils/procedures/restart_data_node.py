@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
-# Seconds of silence after which the leadership moves. A restart usually takes less.
+# Seconds of silence after which the leadership moves. A restart takes 3 to 5 s, and HoraeMeta forgets a node after 10 s.
 SILENT_AFTER = 4
 
 

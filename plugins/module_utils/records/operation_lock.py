@@ -10,8 +10,8 @@ Tasks call the methods of OperationLock through the module `operation`. Its opti
 
 acquire_lock (begun)            by preflight, before any change. Fails with Held if another run has the lock.
 renew_lock (step)               by each procedure, before it changes its host. Restarts the lease, and fails with Lost after a takeover.
-release_lock (ended)            after a failure, by the rescue section of the step. After a success, the module `cluster_ready` calls it directly,
-                                once it has tested the cluster.
+release_lock (ended)            after a failure, by the rescue section of the step, and at the end of a playbook without a final test. Otherwise the
+                                module `cluster_ready` calls it directly, once it has tested the cluster.
 release_unused_lock (dropped)   by preflight, if it refuses the run.
 
 The lock of a dead controller expires TTL seconds after its last step. acquire_lock takes a lock over earlier if its ID is in `take_over`. The controller

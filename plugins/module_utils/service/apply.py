@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Install a generation on the host and start it. Return to the previous generation if the service doesn't get ready.
 
-Transaction._run_step lists the steps in their order. A plan has only those that the host needs.
+Transaction._run_step lists the steps in their order. A plan omits the steps that the host doesn't need.
 
 A run may be killed after any step, and the next run's plan then completes the work. So no step undoes its work in a
 `finally`, and every directory with a final name under generations/ is complete.

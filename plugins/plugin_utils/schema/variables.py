@@ -5,7 +5,7 @@
 """The table of variables and keys: every variable of the roles horaemeta and horaedb, and every key that the collection writes into the daemons' files.
 
 inventory/cluster_model.py reads the inventory with it, render/daemon_config.py writes the files, and adopt/variables.py converts a file back to variables.
-A variable that sets a key needs a row here, a default and an argument spec, and nothing else.
+A variable that sets a key needs a row here, a default and an argument spec. The key must be in versions/. Then run `make schema-docs`.
 
 The schemas have the types too, but reading a schema takes 30 ms, for every host.
 """
