@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -15,6 +16,11 @@ from tests.unit.helpers.cluster_world import World
 # Property tests give the same examples on every machine, however busy it is.
 settings.register_profile("unit", derandomize=True, deadline=None, max_examples=60, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("unit")
+
+
+def pytest_collection_finish() -> None:
+    """Exempt the imported modules from garbage collection. Scanning them stops all threads, and so the fake daemons, for 0.2 s of processor time."""
+    gc.freeze()
 
 
 @pytest.fixture

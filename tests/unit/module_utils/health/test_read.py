@@ -53,7 +53,7 @@ def test_settling_waits_for_the_successor_of_a_dead_leader(world, monkeypatch):
     observation = observe(world.topology, 5, identify=True)
     assert (observation.leader, observation.electing(world.topology), len(observation.etcd_members)) == ("meta1", True, 3)
     threading.Timer(0.8, setattr, (world, "leader", "meta2")).start()
-    assert settled(world.topology, 0.5, 10).leader == "meta2"
+    assert settled(world.topology, 5, 10).leader == "meta2"
 
 
 def test_an_observation_survives_a_json_round_trip(world):

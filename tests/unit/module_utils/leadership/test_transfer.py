@@ -109,7 +109,7 @@ def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
     with pytest.raises(TransferRefused, match=r"stopping the member on meta1 would leave 1 .* of 3, and the quorum is 2: get meta2 healthy first"):
         execute(world, "away", "meta1")
     with pytest.raises(TransferRefused, match="quorum"):
-        TransferRequest(world.topology, "away", "meta1", 0.5).predict()
+        TransferRequest(world.topology, "away", "meta1", 5).predict()
     assert world.moves == []
 
 

@@ -48,7 +48,7 @@ def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[SchedulerWorld]:
 
 
 def schedule(world: World, check_mode: bool = False) -> ShardSchedule:
-    return ShardSchedule(world.topology, 0.5, check_mode)
+    return ShardSchedule(world.topology, 5, check_mode)
 
 
 def test_the_scheduler_is_frozen_and_resumed(world: SchedulerWorld) -> None:

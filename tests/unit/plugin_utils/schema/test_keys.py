@@ -135,12 +135,9 @@ def test_a_hundred_hosts_cost_less_than_a_third_of_a_second() -> None:
     built = build(member_variables, node_variables)
     load.cache_clear()
     gc.freeze()
-    try:
-        started = time.thread_time()
-        assert settings_rules.problems(built, member_variables, node_variables, []) == []
-        assert time.thread_time() - started < 0.3
-    finally:
-        gc.unfreeze()
+    started = time.thread_time()
+    assert settings_rules.problems(built, member_variables, node_variables, []) == []
+    assert time.thread_time() - started < 0.3
 
 
 @pytest.mark.parametrize(
