@@ -151,13 +151,13 @@ EXAMPLES = r"""
   horaedb.cluster.cluster_ready:
     topology: "{{ checked.topology }}"
     without: db1
-  register: gate
+  register: ready
 
 - name: Wait until db1 has its shards again
   horaedb.cluster.cluster_ready:
     topology: "{{ checked.topology }}"
     expect:
-      db1: "{{ gate.assignment.db1 }}"
+      db1: "{{ ready.assignment.db1 }}"
 
 - name: Wait until the members have a leader
   horaedb.cluster.cluster_ready:
@@ -236,8 +236,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.records.operation_
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
 
-def gate_of(params: dict, topology: Topology, check_mode: bool) -> verify.Gate:
-    """Build the gate. Raises ValueError."""
+def conditions_of(params: dict, topology: Topology, check_mode: bool) -> verify.Conditions:
+    """Build the conditions from the options. Raises ValueError."""
     if params["scope"] != verify.CLUSTER:
         for option in ("expect", "prove", "record"):
             if params[option]:
@@ -252,7 +252,7 @@ def gate_of(params: dict, topology: Topology, check_mode: bool) -> verify.Gate:
         expect = {host: [int(shard) for shard in shards] for host, shards in params["expect"].items()}
     except (TypeError, ValueError):
         raise ValueError("option expect must map inventory hosts to lists of shard numbers, for example {db1: [0, 3]}") from None
-    return verify.Gate(
+    return verify.Conditions(
         topology,
         params["scope"],
         expect,
@@ -265,46 +265,46 @@ def gate_of(params: dict, topology: Topology, check_mode: bool) -> verify.Gate:
     )
 
 
-def run(module: AnsibleModule, gate: verify.Gate, clock: Callable[[], datetime]) -> dict:
-    params, topology = module.params, gate.topology
-    passed = verify.passed(gate, params["timeout"], params["stable"], params["interval"])
-    result = {"changed": False, "leader": passed.observation.leader, "proved": False, "record_written": False, "hung": [], "problems": list(passed.notes)}
-    result["former_owners"] = list(moved_shards.former_owners(topology, passed.observation))
-    elapsed = passed.elapsed
+def run(module: AnsibleModule, conditions: verify.Conditions, clock: Callable[[], datetime]) -> dict:
+    params, topology = module.params, conditions.topology
+    ready = verify.wait_until_ready(conditions, params["timeout"], params["stable"], params["interval"])
+    result = {"changed": False, "leader": ready.observation.leader, "proved": False, "record_written": False, "hung": [], "problems": list(ready.notes)}
+    result["former_owners"] = list(moved_shards.former_owners(topology, ready.observation))
+    elapsed = ready.elapsed
     if params["prove"] and not module.check_mode:
         user = params["login"] or {}
         login = (user["username"], user["password"] or "") if user.get("username") else None
-        proof = verify.proved(topology, max(0.0, params["timeout"] - elapsed), params["interval"], login)
-        elapsed += proof.elapsed
+        test = verify.write_and_read(topology, max(0.0, params["timeout"] - elapsed), params["interval"], login)
+        elapsed += test.elapsed
         result["proved"] = True
-        for note in proof.notes:
+        for note in test.notes:
             module.warn(note)
-    if gate.scope == verify.CLUSTER:
-        result["assignment"] = {host: list(shards) for host, shards in shards_by_host(topology, passed.observation).items()}
+    if conditions.scope == verify.CLUSTER:
+        result["assignment"] = {host: list(shards) for host, shards in shards_by_host(topology, ready.observation).items()}
     if params["record"]:
-        result.update(record(module, gate, passed))
+        result.update(record(module, conditions, ready))
     if params["operation"] and not module.check_mode:
         operation = Operation.from_dict(params["operation"])
         OperationLock(topology, params["request_timeout"], clock).release_lock(operation, journal.OK, "", params["before"], params["after"])
     return dict(result, elapsed=round(elapsed, 1))
 
 
-def record(module: AnsibleModule, gate: verify.Gate, passed: verify.Passed) -> dict:
+def record(module: AnsibleModule, conditions: verify.Conditions, ready: verify.Ready) -> dict:
     restarted = set(module.params["restarted"])
-    gave_away = set(moved_shards.gave_away(gate.topology, passed.observation)) - restarted
+    gave_away = set(moved_shards.gave_away(conditions.topology, ready.observation)) - restarted
     # A restart removes the node from this list, but check mode restarts nothing.
-    gave_back = set(moved_shards.gave_back(gate.topology, passed.observation)) - (restarted if module.check_mode else set())
+    gave_back = set(moved_shards.gave_back(conditions.topology, ready.observation)) - (restarted if module.check_mode else set())
     if gave_away | gave_back:
         module.warn(moved_shards.REMEDY % ", ".join(sorted(gave_away | gave_back)))
     if gave_away:
         return {}
-    cluster = passed.observation.cluster
-    current, recorded = verify.assignment_of(gate.topology, passed.observation), cluster.record if cluster else None
+    cluster = ready.observation.cluster
+    current, recorded = verify.assignment_of(conditions.topology, ready.observation), cluster.record if cluster else None
     if current == recorded:
         return {}
     if not module.check_mode:
-        verify.write_record(gate.topology, passed.observation, current, gate.request_timeout)
-    key = assignment.key(gate.topology.cluster)
+        verify.write_record(conditions.topology, ready.observation, current, conditions.request_timeout)
+    key = assignment.key(conditions.topology.cluster)
     before, after = ("" if a is None else a.to_json(indent=1) + "\n" for a in (recorded, current if cluster else None))
     return {
         "changed": True,
@@ -338,12 +338,12 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        gate = gate_of(module.params, options.topology_of(module.params), module.check_mode)
+        conditions = conditions_of(module.params, options.topology_of(module.params), module.check_mode)
         clock = journal.clock(module.params["now"])
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     try:
-        result = run(module, gate, clock)
+        result = run(module, conditions, clock)
     except verify.Failed as error:
         module.fail_json(**result_of(error))
     except Lost as error:

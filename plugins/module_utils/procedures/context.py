@@ -132,9 +132,9 @@ class Context:
             self.progress[step] = True
 
     def wait_until_healthy(self, timeout: Optional[float] = None, away: Sequence[str] = (), **conditions: Any) -> Observation:
-        """Wait until the members agree on a leader and all shards are served. conditions: the fields of verify.Gate."""
-        gate = verify.Gate(self.topology, dry=self.check_mode, away=(*self.away, *away), **conditions)
-        result = verify.passed(gate, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
+        """Wait until the members agree on a leader and all shards are served. conditions: the fields of verify.Conditions."""
+        required = verify.Conditions(self.topology, dry=self.check_mode, away=(*self.away, *away), **conditions)
+        result = verify.wait_until_ready(required, self.forced_timeout or timeout or self.wait_timeout, verify.STABLE, verify.INTERVAL)
         self.warnings += ["%s. Without --check, the run would wait for this" % note for note in result.notes]
         return result.observation
 

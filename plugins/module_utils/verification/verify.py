@@ -61,7 +61,7 @@ class Failed(Failure):
 
 
 @dataclass(frozen=True)
-class Gate:
+class Conditions:
     """The conditions to wait for. `dry`: check mode, in which a host without an answer may not be deployed yet."""
 
     topology: Topology
@@ -92,9 +92,9 @@ class Gate:
 class _LostShards:
     """Measure how long shards have been missing on the data nodes that are restarted later."""
 
-    def __init__(self, gate: Gate) -> None:
-        self._topology = gate.topology
-        self._nodes = [node for node in gate.topology.nodes if node.host in gate.later]
+    def __init__(self, conditions: Conditions) -> None:
+        self._topology = conditions.topology
+        self._nodes = [node for node in conditions.topology.nodes if node.host in conditions.later]
         self._since: Dict[int, float] = {}
 
     def permanently(self, observation: Observation, elapsed: float) -> List[int]:
@@ -105,7 +105,7 @@ class _LostShards:
 
 
 @dataclass(frozen=True)
-class Passed:
+class Ready:
     """A successful wait. `notes`: problems that check mode ignores."""
 
     observation: Observation
@@ -113,37 +113,37 @@ class Passed:
     elapsed: float
 
 
-def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
+def wait_until_ready(conditions: Conditions, timeout: float, stable: int, interval: float) -> Ready:
     """Wait until there is no problem `stable` times in a row. Raises Failed with all remaining problems."""
     observation = Observation((), ())
     problems: List[Problem] = []
     hopeless_since: Optional[float] = None
     hung_since: Optional[float] = None
-    cure = Cure(gate.topology, gate.request_timeout)
-    lost = _LostShards(gate)
+    cure = Cure(conditions.topology, conditions.request_timeout)
+    lost = _LostShards(conditions)
 
     def is_hopeless() -> bool:
         return bool(problems) and all(problem.kind == checks.FORGOTTEN for problem in problems)
 
     def failure(elapsed: float, missing: str) -> Failed:
-        subject = {MEMBERS: "the members aren't", NODES: "the data nodes aren't"}.get(gate.scope, "cluster %s isn't" % gate.topology.cluster)
+        subject = {MEMBERS: "the members aren't", NODES: "the data nodes aren't"}.get(conditions.scope, "cluster %s isn't" % conditions.topology.cluster)
         return Failed(
             "%s ready after waiting %.0f s" % (subject, elapsed), [str(problem) for problem in problems] or [missing], is_hopeless(), observation.hung
         )
 
     def poll(elapsed: float) -> Optional[str]:
         nonlocal observation, problems, hopeless_since, hung_since
-        observation, problems = gate.check(cure, lambda current: lost.permanently(current, elapsed))
-        if gate.settled and not gate.dry and elapsed < moved_shards.JOINS:
+        observation, problems = conditions.check(cure, lambda current: lost.permanently(current, elapsed))
+        if conditions.settled and not conditions.dry and elapsed < moved_shards.JOINS:
             problems += [
-                Problem(checks.SHARD, "data node %s has joined, but has no shard yet" % host) for host in moved_shards.joining(gate.topology, observation)
+                Problem(checks.SHARD, "data node %s has joined, but has no shard yet" % host) for host in moved_shards.joining(conditions.topology, observation)
             ]
-        cure_step = None if gate.dry else cure.act(observation)
+        cure_step = None if conditions.dry else cure.act(observation)
         hung_since = (elapsed if hung_since is None else hung_since) if observation.hung else None
-        if hung_since is not None and cure_step is None and not gate.dry and elapsed - hung_since >= keeper_delay(gate.topology, observation.hung):
+        if hung_since is not None and cure_step is None and not conditions.dry and elapsed - hung_since >= keeper_delay(conditions.topology, observation.hung):
             raise failure(elapsed, "")
         # Check mode starts and removes no daemons.
-        blocking = [problem for problem in problems if not (gate.dry and problem.kind in (checks.SILENT, checks.STRANGER))]
+        blocking = [problem for problem in problems if not (conditions.dry and problem.kind in (checks.SILENT, checks.STRANGER))]
         if not blocking:
             return None
         if any(problem.kind != checks.FORGOTTEN for problem in blocking):
@@ -157,28 +157,28 @@ def passed(gate: Gate, timeout: float, stable: int, interval: float) -> Passed:
     waited = wait(poll, timeout, interval, stable)
     if waited.missing is not None:
         raise failure(waited.elapsed, waited.missing)
-    return Passed(observation, tuple(str(problem) for problem in problems), waited.elapsed)
+    return Ready(observation, tuple(str(problem) for problem in problems), waited.elapsed)
 
 
 @dataclass(frozen=True)
-class Proved:
+class Tested:
     """A successful test. `notes`: information for the operator, although the cluster works."""
 
     notes: Tuple[str, ...]
     elapsed: float
 
 
-def proved(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Proved:
+def write_and_read(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Tested:
     """Write, flush and read through every data node. Raises Failed."""
-    proof = write_read_test.WriteReadTest(topology, lambda: not Gate(topology).check(Cure(topology))[1], login=login)
+    test = write_read_test.WriteReadTest(topology, lambda: not Conditions(topology).check(Cure(topology))[1], login=login)
     heading = "cluster %s looks ready but doesn't work" % topology.cluster
     try:
-        waited = wait(proof.poll, timeout, interval)
+        waited = wait(test.poll, timeout, interval)
     except write_read_test.WriteReadFailed as error:
-        raise Failed(heading, [str(error), *proof.notes]) from error
+        raise Failed(heading, [str(error), *test.notes]) from error
     if waited.missing is not None:
-        raise Failed("%s, even after waiting %.0f s" % (heading, waited.elapsed), [waited.missing, *proof.notes])
-    return Proved(tuple(proof.notes), waited.elapsed)
+        raise Failed("%s, even after waiting %.0f s" % (heading, waited.elapsed), [waited.missing, *test.notes])
+    return Tested(tuple(test.notes), waited.elapsed)
 
 
 def assignment_of(topology: Topology, observation: Observation) -> Assignment:

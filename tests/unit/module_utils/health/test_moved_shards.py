@@ -90,7 +90,7 @@ def test_the_settled_check_waits_until_a_new_node_has_a_shard(world: World) -> N
     verify.write_record(without_db3, observe(without_db3), verify.assignment_of(without_db3, observe(without_db3)), 1.0)
     assert moved_shards.joining(topology, observe(topology)) == ("db3",)
     with pytest.raises(verify.Failed, match="data node db3 has joined, but has no shard yet"):
-        verify.passed(verify.Gate(topology, settled=True), 0.3, 1, 0.05)
-    assert verify.passed(verify.Gate(topology), 0.3, 1, 0.05).notes == ()
+        verify.wait_until_ready(verify.Conditions(topology, settled=True), 0.3, 1, 0.05)
+    assert verify.wait_until_ready(verify.Conditions(topology), 0.3, 1, 0.05).notes == ()
     move_shard(world, 0, "db3")
-    assert verify.passed(verify.Gate(topology, settled=True), 0.3, 1, 0.05).notes == ()
+    assert verify.wait_until_ready(verify.Conditions(topology, settled=True), 0.3, 1, 0.05).notes == ()

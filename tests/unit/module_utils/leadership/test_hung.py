@@ -243,7 +243,7 @@ def test_a_leader_that_cannot_reach_its_advertised_address_hands_over_through_et
 def test_the_readiness_check_moves_the_leadership_and_reports_the_hung_member(world):
     world.hangs = {"meta1"}
     with pytest.raises(verify.Failed) as failed:
-        verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05)
+        verify.wait_until_ready(verify.Conditions(world.topology, request_timeout=2.0), 20.0, 1, 0.05)
     assert failed.value.hung == ["meta1"]
     assert world.moves == [("meta1", "meta2")]
 
@@ -257,13 +257,13 @@ def test_the_readiness_check_waits_for_a_keeper_to_end_the_hang(world, monkeypat
         return original(requested_from, name)
 
     world.move = move_and_be_killed
-    assert verify.passed(verify.Gate(world.topology, request_timeout=2.0), 20.0, 1, 0.05).observation.leader == "meta2"
+    assert verify.wait_until_ready(verify.Conditions(world.topology, request_timeout=2.0), 20.0, 1, 0.05).observation.leader == "meta2"
 
 
 def test_check_mode_does_not_move_the_leadership_of_a_hung_leader(world):
     world.hangs = {"meta1"}
     with pytest.raises(verify.Failed):
-        verify.passed(verify.Gate(world.topology, request_timeout=2.0, dry=True), 1.0, 1, 0.05)
+        verify.wait_until_ready(verify.Conditions(world.topology, request_timeout=2.0, dry=True), 1.0, 1, 0.05)
     assert world.moves == []
 
 

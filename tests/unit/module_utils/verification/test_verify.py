@@ -11,7 +11,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
-from ansible_collections.horaedb.cluster.plugins.module_utils.verification.verify import Failed, Gate
+from ansible_collections.horaedb.cluster.plugins.module_utils.verification.verify import Conditions, Failed
 
 from tests.unit.helpers.cluster_world import refused
 
@@ -25,18 +25,18 @@ TABLE_RECOVERING = refused(
 RECOVERING = refused("Table is not ready, err:Invalid table status, status:Recovering")
 
 
-def pass_gate(world, timeout=1.0, stable=3, **options):
-    return verify.passed(Gate(world.topology, request_timeout=5, **options), timeout, stable, 0.05)
+def wait_until_ready(world, timeout=1.0, stable=3, **options):
+    return verify.wait_until_ready(Conditions(world.topology, request_timeout=5, **options), timeout, stable, 0.05)
 
 
 def run_write_read_test(world, timeout=1.0):
-    return verify.proved(world.topology, timeout, 0.05)
+    return verify.write_and_read(world.topology, timeout, 0.05)
 
 
 def test_a_healthy_cluster_passes_after_three_polls(world):
-    passed = pass_gate(world)
-    assert passed.observation.leader == "meta1"
-    assert passed.notes == ()
+    ready = wait_until_ready(world)
+    assert ready.observation.leader == "meta1"
+    assert ready.notes == ()
     assert [call.host for call in world.calls if call.path == "/debug/shards"].count("db1") == 3
 
 
@@ -49,7 +49,7 @@ def test_a_failed_poll_resets_the_count_of_healthy_polls(world):
             world.nodes["db1"].shards[0] = "Opening" if len(polls) == 3 else "Ready"
 
     world.before_answer = flap
-    pass_gate(world)
+    wait_until_ready(world)
     assert len(polls) == 6
 
 
@@ -59,7 +59,7 @@ def test_a_timeout_reports_every_problem(world):
     with pytest.raises(
         Failed, match=r"cluster defaultCluster isn't ready after waiting \d s:\n  member meta2 .*\n  shard 3 is Opening"
     ) as failure:
-        pass_gate(world, timeout=0.1)
+        wait_until_ready(world, timeout=0.1)
     assert len(failure.value.problems) == 2
 
 
@@ -72,13 +72,13 @@ def test_a_timeout_reports_every_problem(world):
 )
 def test_a_scope_checks_only_its_own_hosts(world, scope, inject_fault, heading):
     world.broken["/api/v1/getNodeShards"] = (500, {})
-    gate = Gate(world.topology, scope, request_timeout=5)
-    verify.passed(gate, 1.0, 3, 0.05)
+    conditions = Conditions(world.topology, scope, request_timeout=5)
+    verify.wait_until_ready(conditions, 1.0, 3, 0.05)
     hosts = {call.host for call in world.calls}
     assert hosts == ({"meta1", "meta2", "meta3"} if scope == verify.MEMBERS else {"db1", "db2", "db3"})
     inject_fault(world)
     with pytest.raises(Failed, match=heading):
-        verify.passed(gate, 0.1, 3, 0.05)
+        verify.wait_until_ready(conditions, 0.1, 3, 0.05)
 
 
 def test_a_forgotten_shard_fails_before_the_timeout(world, monkeypatch):
@@ -87,7 +87,7 @@ def test_a_forgotten_shard_fails_before_the_timeout(world, monkeypatch):
     world.kv[KEY] = (record.to_json(), 3)
     world.view = world.view[1:]
     with pytest.raises(Failed, match=r"after waiting \d s:\n  shard 0 is forgotten"):
-        pass_gate(world, timeout=30)
+        wait_until_ready(world, timeout=30)
 
 
 def lose_shard_4(world):
@@ -109,27 +109,27 @@ def test_lost_shards_of_a_node_that_restarts_later_do_not_block(world, monkeypat
     monkeypatch.setattr(verify, "OPENS", 0.5)
     topology = replace(world.topology, nodes=tuple(replace(node, lock_ttl=0) for node in world.topology.nodes))
     inject_fault(world)
-    gate = Gate(topology, request_timeout=5, without="db1", later=later)
+    conditions = Conditions(topology, request_timeout=5, without="db1", later=later)
     if passes:
-        assert 0.5 < verify.passed(gate, 5.0, 3, 0.05).elapsed < 5
+        assert 0.5 < verify.wait_until_ready(conditions, 5.0, 3, 0.05).elapsed < 5
     else:
         with pytest.raises(Failed, match="db2"):
-            verify.passed(gate, 1.5, 3, 0.05)
+            verify.wait_until_ready(conditions, 1.5, 3, 0.05)
 
 
 def test_a_dry_run_treats_unreachable_hosts_as_not_yet_deployed(world):
     world.nodes["db3"].stop()
-    assert ["db3" in note for note in pass_gate(world, dry=True).notes] == [True, True]
+    assert ["db3" in note for note in wait_until_ready(world, dry=True).notes] == [True, True]
     world.nodes["db1"].shards[3] = "Opening"
     with pytest.raises(Failed, match="shard 3 is Opening"):
-        pass_gate(world, timeout=0.1, dry=True)
+        wait_until_ready(world, timeout=0.1, dry=True)
 
 
 def test_a_dry_run_on_fresh_hosts_passes(world):
     world.stop()
-    assert len(pass_gate(world, dry=True).notes) == 6
+    assert len(wait_until_ready(world, dry=True).notes) == 6
     with pytest.raises(Failed):
-        pass_gate(world, timeout=0.1)
+        wait_until_ready(world, timeout=0.1)
 
 
 def sql_verbs(world):
@@ -170,7 +170,7 @@ def test_a_table_known_only_to_horaemeta_is_deleted_and_recreated(world, monkeyp
     monkeypatch.setattr(write_read_test, "HALF_MADE_AFTER", 0.2)
     world.listed_only.add(TABLE)
     world.members["meta1"].api.stop()
-    monkeypatch.setattr(verify.Gate, "check", lambda _gate, _cure: (None, []))
+    monkeypatch.setattr(verify.Conditions, "check", lambda _conditions, _cure: (None, []))
     notes = run_write_read_test(world, timeout=5).notes
     assert "horaedb_cluster_smoke of the write-read test was incomplete" in notes[0]
     assert "ansible-playbook horaedb.cluster.restart" in notes[0], "the shard's version differs until then"
@@ -333,7 +333,7 @@ def test_a_node_that_does_not_answer_the_insert_is_named(world, monkeypatch):
 
 
 def write_record(world):
-    observation = pass_gate(world).observation
+    observation = wait_until_ready(world).observation
     new_record = verify.assignment_of(world.topology, observation)
     verify.write_record(world.topology, observation, new_record, 1.0)
     return observation, new_record
