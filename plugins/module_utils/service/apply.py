@@ -34,7 +34,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
     generation_of,
     place_of,
 )
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.wait_ready import LEFT_TO_SYSTEMD, NotReady, Watch, timeout_hint
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.wait_ready import NotReady, Watch
 
 _SYSTEMD_LIMIT = 120.0
 _INTERVAL = 0.2
@@ -310,22 +310,20 @@ class Transaction:
         message = "%s: generation %s: %s." % (self.desired.name, self.desired.generation, error)
         if self._missing_service:
             message += " A service that it needs was missing for %g s before its start: %s." % (self.limits.ready, self._missing_service)
-        else:
-            message += timeout_hint(error)
         if self._watch:
             tail = self._watch.log_tail(self.limits.lines)
             message += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
         former = self._generation_in_other_directory or self.host_state.current
         if former == self.desired.generation:
-            raise RolledBack("%sNothing was changed on disk, so there is no previous version to restore. %s" % (message, LEFT_TO_SYSTEMD), False)
+            raise RolledBack("%sNothing was changed on disk, so there is no previous version to restore. systemd keeps restarting the daemon." % message, False)
         if former is None or former not in (self._generation_in_other_directory, *self.host_state.generations):
             raise RolledBack(message + self._stop_without_rollback(), False)
         unit = self._unit_of(former)
         # The generation that ran until now has the current data. A daemon whose data is moved was stopped before.
         if unit and self.host_state.service.running != former and place_of(unit) != place_of(self.desired.unit):
             raise RolledBack(
-                "%sThe previous version used another data directory or user and would resume with old data, so it isn't restored. %s "
-                "Check `systemctl status %s` on the host." % (message, LEFT_TO_SYSTEMD, self.desired.layout.service),
+                "%sThe previous version used another data directory or user and would resume with old data, so it isn't restored. systemd keeps "
+                "restarting the daemon. Check `systemctl status %s` on the host." % (message, self.desired.layout.service),
                 False,
             )
         try:

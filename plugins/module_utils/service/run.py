@@ -146,7 +146,7 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
     """Restart the service without staging, switching or fetching anything, so that faults in the desired state can't prevent it."""
     from ansible_collections.horaedb.cluster.plugins.module_utils.common import redact
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import remove
-    from ansible_collections.horaedb.cluster.plugins.module_utils.service.wait_ready import LEFT_TO_SYSTEMD, NotReady, Watch, timeout_hint
+    from ansible_collections.horaedb.cluster.plugins.module_utils.service.wait_ready import NotReady, Watch
 
     layout = Layout(options["name"], service_spec.root_of(options))
     unit = host.read(layout.unit)
@@ -170,11 +170,9 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
     try:
         watch.until_ready(generation, until, options["ready_timeout"], options["crashes"], True)
     except NotReady as error:
-        message = "%s was restarted with its current version: %s.%s %s From its log:\n%s" % (
+        message = "%s was restarted with its current version: %s. systemd keeps restarting it. From its log:\n%s" % (
             layout.service,
             error,
-            timeout_hint(error),
-            LEFT_TO_SYSTEMD,
             watch.log_tail(options["lines"]),
         )
         raise Refused(redactor.mask(message)) from error

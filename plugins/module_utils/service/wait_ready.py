@@ -27,24 +27,11 @@ _JOB_TAKEN = 5.0
 # Bytes. A data node under load writes this much about its queries in two minutes, and the cause may come before that.
 _TAIL = 8 << 20
 
-LEFT_TO_SYSTEMD = "The daemon isn't stopped, and systemd restarts it if it exits."
-
 
 class NotReady(Failure):
     """The service isn't ready. The text contains the reason."""
 
     kind = "daemon.not_ready"
-
-
-class StillStarting(NotReady):
-    """The time is over, but the process has run without a crash. It may only be slow, like a data node that replays a long WAL."""
-
-
-def timeout_hint(error: Exception) -> str:
-    """Return the remedy for a slow start, to be appended to a message. After a crash, more time wouldn't help."""
-    if not isinstance(error, StillStarting):
-        return ""
-    return " The process didn't crash. If it only needs more time, raise ready_timeout (for a data node: horaedb_ready_timeout)."
 
 
 class Watch:
@@ -86,9 +73,7 @@ class Watch:
             if problem is None:
                 return
             if elapsed >= timeout:
-                reason = "it was not ready within %g s: %s%s" % (timeout, problem, "; it died of " + service.died_of if service.died_of else "")
-                ran_throughout = service.restarts == base and _state_problem(service, generation, fresh) is None
-                raise StillStarting(reason) if ran_throughout else NotReady(reason)
+                raise NotReady("it was not ready within %g s: %s%s" % (timeout, problem, "; it died of " + service.died_of if service.died_of else ""))
             self._host.sleep(min(_MAX_INTERVAL, max(_MIN_INTERVAL, elapsed / 4)))
 
     def log_tail(self, lines: int) -> str:
