@@ -68,6 +68,20 @@ def test_systemd_gets_its_flags_without_privileged_mode(cgroups: int) -> None:
     assert any("LEGACY_FORCE" in flag for flag in flags) is (cgroups == 1)
 
 
+@pytest.mark.parametrize(
+    ("niceness", "driver", "flags"),
+    [
+        (0, "cgroupfs", ["--cgroup-parent=/"]),
+        (5, "cgroupfs", ["--cgroup-parent=/", "--cpu-shares=336"]),
+        (0, "systemd", []),
+        (5, "systemd", ["--cpu-shares=336"]),
+    ],
+)
+def test_each_host_has_the_weight_of_one_process(niceness: int, driver: str, flags: list[str]) -> None:
+    """The driver systemd only accepts a slice as the parent."""
+    assert engine.priority_flags(niceness, driver) == flags
+
+
 ROUTES = """\
 Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT
 eth0\t00000000\t010000C0\t0003\t0\t0\t0\t00000000\t0\t0\t0
