@@ -16,6 +16,7 @@ bugfixes:
   - destroy.yml - keeps accounts and files that the collection didn't create.
   - playbooks - a data node that was stopped for a step is started again if that step fails.
   - playbooks - wait for the renewal of shard locks before a stop, so that HoraeDB doesn't panic at its next start.
+  - playbooks - suggest a longer timeout if a daemon runs but isn't ready in time.
   - playbooks - a killed run no longer stops a daemon afterwards.
   - playbooks - refuse ``--tags`` and ``--skip-tags``, with which they did nothing and succeeded.
   - playbooks - work in a clone from any directory, with output at login, and with Python 3.8 on the hosts.

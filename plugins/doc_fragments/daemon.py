@@ -221,7 +221,7 @@ options:
       - V(started) installs or stages the generation, and starts the service if it isn't running. It never restarts a running process.
       - V(restarted) restarts the process if it doesn't run the desired generation.
       - V(rerun) restarts the process with its current files and ignores the desired and the staged generation. It is for emergencies. If the process doesn't
-        get ready, systemd keeps restarting it, because there is no other generation to restore.
+        get ready, it isn't stopped, because there is no other generation to restore.
       - V(stopped) stops the service and changes nothing else. With O(at_boot=false) it also disables the start at boot.
       - V(absent) stops and disables the service and removes its unit, O(files), O(links) and O(root). Data, logs and the user stay.
     type: str

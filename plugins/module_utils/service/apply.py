@@ -315,15 +315,15 @@ class Transaction:
             message += "\nFrom its log:\n%s\n" % tail if tail else " It wrote nothing. "
         former = self._generation_in_other_directory or self.host_state.current
         if former == self.desired.generation:
-            raise RolledBack("%sNothing was changed on disk, so there is no previous version to restore. systemd keeps restarting the daemon." % message, False)
+            raise RolledBack("%sNo file was changed, so there is no previous version to restore. systemd restarts the daemon if it exits." % message, False)
         if former is None or former not in (self._generation_in_other_directory, *self.host_state.generations):
             raise RolledBack(message + self._stop_without_rollback(), False)
         unit = self._unit_of(former)
         # The generation that ran until now has the current data. A daemon whose data is moved was stopped before.
         if unit and self.host_state.service.running != former and place_of(unit) != place_of(self.desired.unit):
             raise RolledBack(
-                "%sThe previous version used another data directory or user and would resume with old data, so it isn't restored. systemd keeps "
-                "restarting the daemon. Check `systemctl status %s` on the host." % (message, self.desired.layout.service),
+                "%sThe previous version used another data directory or user and would resume with old data, so it isn't restored. systemd restarts "
+                "the daemon if it exits. Check `systemctl status %s` on the host." % (message, self.desired.layout.service),
                 False,
             )
         try:

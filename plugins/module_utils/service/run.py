@@ -170,7 +170,7 @@ def _rerun(host: Host, options: Mapping[str, Any], check_mode: bool) -> Dict[str
     try:
         watch.until_ready(generation, until, options["ready_timeout"], options["crashes"], True)
     except NotReady as error:
-        message = "%s was restarted with its current version: %s. systemd keeps restarting it. From its log:\n%s" % (
+        message = "%s was restarted with its current version: %s. systemd restarts it if it exits. From its log:\n%s" % (
             layout.service,
             error,
             watch.log_tail(options["lines"]),

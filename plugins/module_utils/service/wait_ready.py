@@ -73,7 +73,11 @@ class Watch:
             if problem is None:
                 return
             if elapsed >= timeout:
-                raise NotReady("it was not ready within %g s: %s%s" % (timeout, problem, "; it died of " + service.died_of if service.died_of else ""))
+                if service.died_of:
+                    problem += "; it died of " + service.died_of
+                elif service.restarts == base and problem == missing:
+                    problem += "; it didn't crash, and may only need a longer ready_timeout"
+                raise NotReady("it was not ready within %g s: %s" % (timeout, problem))
             self._host.sleep(min(_MAX_INTERVAL, max(_MIN_INTERVAL, elapsed / 4)))
 
     def log_tail(self, lines: int) -> str:

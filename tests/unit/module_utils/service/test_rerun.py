@@ -73,6 +73,6 @@ def test_rerun_refuses_a_service_that_was_never_deployed(host: FakeHost) -> None
 def test_a_daemon_that_is_not_ready_after_rerun_keeps_running(host: FakeHost, monkeypatch: pytest.MonkeyPatch) -> None:
     converge(host, options())
     monkeypatch.setattr(service_run, "_until_ready", lambda _options: SimpleNamespace(poll=lambda _elapsed: "it has no shards"))
-    with pytest.raises(Refused, match=r"current version.*it has no shards.*systemd"):
+    with pytest.raises(Refused, match=r"current version.*it has no shards.*ready_timeout.*systemd"):
         service_run.run(host, options(state="rerun"))
     assert host.systemd.pid
