@@ -45,6 +45,8 @@ TYPED = [
     *(f"plugins/plugin_utils/inventory/{name}.py" for name in ("access", "cluster_model", "paths", "users")),
     *(f"plugins/plugin_utils/preflight/{name}.py" for name in ("access_needs", "access_rules", "certificates")),
     "plugins/plugin_utils/operation",
+    "plugins/plugin_utils/playbook",
+    *(f"plugins/plugin_utils/preflight/{name}.py" for name in ("playbook_check", "playbook_rules", "recorded_variables")),
     *(
         f"plugins/plugin_utils/preflight/{name}.py"
         for name in ("node_count_rules", "topology_rules", "placement_rules", "live_rules", "running_rules", "storage_rules", "run_rules", "inputs", "option_values", "host_script", "host_state", "host_rules")

@@ -22,6 +22,7 @@ action_groups:
     - meta_snapshot
     - node_downtime
     - operation
+    - playbook_check
     - procedure
     - shard
     - shard_assignment

@@ -7,18 +7,25 @@
   # add_host fails under other strategies. The next play refuses a different strategy in the configuration.
   strategy: linear
   vars:
+    __groups: "{{ ansible_play_hosts_all | horaedb.cluster.cluster_groups(hostvars) }}"
     __hosts:
-      to_add: "{{ groups | horaedb.cluster.hosts_of_other_groups(horaemeta_group | default('horaemeta'), horaedb_group | default('horaedb')) }}"
+      to_add: "{{ groups | horaedb.cluster.hosts_of_other_groups(horaemeta_group | default(__groups.members), horaedb_group | default(__groups.nodes)) }}"
       in_run: "{{ ansible_play_hosts_all | intersect(groups['horaemeta'] | default([]) + groups['horaedb'] | default([])) }}"
   tasks:
     # Usually there is nothing to do, and a skipped task takes as long as any other.
     - name: Use the groups horaemeta and horaedb
       ansible.builtin.meta: end_play
-      when: __hosts.to_add | length == 0 and __hosts.in_run | length > 0 and not ansible_skip_tags
+      when: not __groups.refusal and __hosts.to_add | length == 0 and __hosts.in_run | length > 0 and not ansible_skip_tags
 
     - name: Check the tags
       ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: refuse_tags}
       tags: always
+
+    - name: Refuse several clusters
+      horaedb.cluster.show: {text: "{{ __groups.refusal }}", refuse: true}
+      when: __groups.refusal | length > 0
+      run_once: true
+      any_errors_fatal: true
 
     - name: Add hosts to the groups horaemeta and horaedb
       ansible.builtin.add_host:

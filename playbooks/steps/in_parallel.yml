@@ -4,6 +4,9 @@
   # A group of selected hosts only exists if it has a host.
   hosts: "{{ __step.groups | default([]) | select('in', groups) }}"
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
   tasks:
     - name: Run the step

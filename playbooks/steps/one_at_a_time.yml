@@ -4,6 +4,9 @@
 - name: "{{ __step.name | default('No step') }}"
   hosts: "{{ __step.groups | default([]) | select('in', groups) }}"
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   serial: 1
   tasks:
     - name: Run the step

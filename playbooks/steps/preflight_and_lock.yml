@@ -6,6 +6,9 @@
 - name: Run preflight and acquire the operation lock
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
   tasks:
     - name: Run preflight

@@ -7,10 +7,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.horaedb.cluster.plugins.action.show import preflight_refusal
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.places import NFT
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import report
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container
@@ -18,6 +20,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access i
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import HOSTS, Variables
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import starts_own_playbook
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook import record
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     host_rules,
     host_script,
@@ -79,18 +83,24 @@ class ActionModule(ActionBase):
             script = host_script.script(python, member_paths, node_paths, placement_rules.data_and_logs(topology), packages)
             # Standard input prevents a terminal, as for every module with pipelining. sudo must work without one.
             in_data = b"\n" if self._connection.is_pipelining_enabled() else None
-            command_result = self._low_level_execute_command(output.framed(script), executable="/bin/sh", in_data=in_data)
+            command_result = self._low_level_execute_command(output.framed(script + record.SCRIPT), executable="/bin/sh", in_data=in_data)
         except AnsibleConnectionFailure as error:
             # Raise the same error type, so that Ansible reports the host as unreachable.
             raise AnsibleConnectionFailure(report(host_rules.unreachable(host, str(error)))) from None
         except AnsibleError as error:
             return dict(result, failed=True, msg=report(host_rules.not_root_by_become(host, str(error))))
         try:
-            state = host_state.parse(host, output.output_of(command_result))
+            stdout = output.output_of(command_result)
         except output.NoOutput as error:
             return dict(result, failed=True, msg=report(host_rules.no_shell(host, str(error), error.remedy)))
+        state, entries = host_state.parse(host, stdout), record.parse(stdout)
+        if entries or not starts_own_playbook():
+            from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import recorded_variables
+
+            result.update(recorded_variables.compare(self._task, variables, host, ["horaemeta"] * len(members) + ["horaedb"] * len(nodes), entries))
+            state = replace(state, lacking_variables=result.pop("lacking_variables"))
         findings = host_rules.problems(state, python)
         result.update(changed=False, state=state.to_dict())
         if findings:
-            result.update(failed=True, msg=report(findings))
+            result.update(preflight_refusal(report(findings), variables))
         return result

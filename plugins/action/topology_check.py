@@ -17,12 +17,14 @@ from typing import Any
 from ansible import constants, context
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.horaedb.cluster.plugins.action.show import preflight_refusal
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding, errors, merged, report, warnings
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import ClusterModel, build
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import warn_former, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import HOSTS, Variables
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import model_rules, settings_rules
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import model_rules, playbook_rules, settings_rules
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_state import HostState, by_host, with_former_places
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import shown_configurations
 
@@ -63,7 +65,7 @@ class ActionModule(ActionBase):
         )
         result = self._validate(args, variables, result)
         if args["brief"] and result.get("failed"):
-            return {field: result[field] for field in ("failed", "msg", "warnings") if field in result}
+            return {**preflight_refusal(result["msg"], variables), "warnings": result.get("warnings", [])}
         return result
 
     def _validate(self, args: dict[str, Any], variables: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
@@ -92,6 +94,8 @@ class ActionModule(ActionBase):
         findings = findings + settings_rules.problems(model, member_variables, node_variables, model.explained(findings))
         reported = {(host, finding.change) for finding in findings for host in finding.hosts}
         findings = findings + [finding for finding in problems if not finding.hosts or {(host, finding.change) for host in finding.hosts} - reported]
+        # The other findings would be about values that the operator never chose.
+        findings = [finding for state in states.values() for finding in playbook_rules.lacking_variables(state.host, state.lacking_variables)] or findings
         if args["configurations"] and not errors(findings):
             result["configurations"] = shown_configurations(model.topology, member_variables, node_variables)
         if errors(findings) or not args["live"]:
@@ -107,13 +111,16 @@ class ActionModule(ActionBase):
         observation = Observation.from_dict(info["observation"])
         storage_to_take = str(self._templar.template(with_current_names(variables).get(storage_rules.TAKE)) or "")
         forks = context.CLIARGS.get("forks") or constants.DEFAULT_FORKS
-        run = cluster_check.Run(reader.play_hosts, "ansible_limit" in variables, forks, storage_to_take)
+        members = plain(variables["__preflight_playbook"]["members"]) if variables.get("__preflight_caller") == "horaemeta" else {}
+        run = cluster_check.Run(reader.play_hosts, "ansible_limit" in variables, forks, storage_to_take, members.get("now", ()), members.get("later", ()))
         verdict = cluster_check.check_cluster(model.topology, observation, states, args, run)
         access_findings, result["access"] = self._check_access(reader, model, states, observation, args, run.limited)
         findings = findings + verdict.findings + access_findings
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
-        result.update(verdict.returned, operation=info.get("operation"), **cluster_check.facts(model.topology, observation, reader.play_hosts))
+        # A role may repeat preflight inside an operation, whose lock a later step releases.
+        operation = info.get("operation") or (plain(variables.get("preflight_result", {}).get("operation")) if "__preflight_check" in variables else None)
+        result.update(verdict.returned, operation=operation, **cluster_check.facts(model.topology, observation, reader.play_hosts))
         return self._with_findings(result, model, findings, verdict.unseen, info.get("warnings", ()))
 
     def _check_access(

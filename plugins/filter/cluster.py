@@ -205,6 +205,16 @@ def metadata_source(hosts: list[str], hostvars: Mapping[str, Any], registered: s
     return {"host": "", "path": "", "refusal": "\n".join([headline, advice, *lines, other_options])}
 
 
+def cluster_groups(hosts: list[str], hostvars: Any) -> dict[str, str]:
+    from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import report
+    from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import playbook_rules
+
+    clusters = playbook_rules.clusters_of({host: hostvars[host] for host in hosts}, hostvars._variable_manager._inventory.get_groups_dict())
+    members, nodes = next(iter(clusters), ("horaemeta", "horaedb"))
+    findings = playbook_rules.several_clusters(clusters)
+    return {"members": members, "nodes": nodes, "refusal": report(findings) if findings else ""}
+
+
 def hosts_of_other_groups(groups: Mapping[str, list[str]], members: str, nodes: str) -> list[dict[str, str]]:
     """Map the hosts of `horaemeta_group` and `horaedb_group` to the groups that the playbooks use. Raises an error if those contain other hosts."""
     additions: list[dict[str, str]] = []
@@ -272,6 +282,7 @@ class FilterModule:
             "storage_hosts": storage_hosts,
             "maintenance_order": maintenance_order,
             "metadata_source": metadata_source,
+            "cluster_groups": cluster_groups,
             "hosts_of_other_groups": hosts_of_other_groups,
             "unread_inventory": unread_inventory,
             "read_assignment": read_assignment,

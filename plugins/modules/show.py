@@ -20,6 +20,10 @@ options:
     description: The text to print.
     type: str
     required: true
+  refuse:
+    description: Print the text as an error, and fail.
+    type: bool
+    default: false
 extends_documentation_fragment:
   - horaedb.cluster.attributes
   - horaedb.cluster.attributes.read_only

@@ -31,6 +31,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 MEMBER_ROLES = ("horaemeta", "shard_keeper")
 NODE_ROLES = ("horaedb", "meta_proxy")
+# The host variable in which the roles keep the variables of a user's playbook (preflight/playbook_check.py).
+STATE = "__horaedb_playbook"
 # The options of the actions that read the inventory, documented in doc_fragments/hosts.py.
 HOSTS: dict[str, dict[str, Any]] = {"members": {"type": "list", "elements": "str"}, "nodes": {"type": "list", "elements": "str"}}
 
@@ -99,8 +101,8 @@ class Variables:
 
     def of(self, host: str, default_values: Mapping[str, Any]) -> dict[str, Any]:
         """Return variables of one host. `default_values`: name -> default."""
-        host_vars = with_current_names(self._variables_of(host))
-        templar = Templar(loader=self.loader, variables=host_vars)
+        host_vars = with_current_names(self._with_decided_values(self._variables_of(host)))
+        templar = self.templar(host_vars)
         values = {}
         for name, default in default_values.items():
             try:
@@ -112,6 +114,16 @@ class Variables:
                     continue
                 raise AnsibleError("%s of host %s can't be read: %s. Correct it, or define the variables that it uses." % (name, host, error)) from None
         return values
+
+    def templar(self, variables: Mapping[str, Any]) -> Templar:
+        return Templar(loader=self.loader, variables=variables)
+
+    def _with_decided_values(self, variables: Mapping[str, Any]) -> Mapping[str, Any]:
+        """In the preflight of a role, use the value that each option has in the call of its own role."""
+        if "__preflight_check" not in self._task_vars or STATE not in variables:
+            return variables
+        state = variables[STATE]
+        return {**variables, **{name: value for name, value in state["values"].items() if name not in state["failing"]}}
 
     def _of_roles(self, hosts: Sequence[str], *roles: str) -> dict[str, dict[str, Any]]:
         default_values: dict[str, Any] = {"ansible_host": None}

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
@@ -13,9 +14,11 @@ from collections.abc import Callable, Mapping
 from datetime import datetime, timezone
 from typing import Any
 
+from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import STATE
 
 
 class RunState:
@@ -24,12 +27,23 @@ class RunState:
     def __init__(self, variables: Mapping[str, Any], template: Callable[[Any], Any]) -> None:
         self._variables, self._template = variables, template
         self._hostvars, self._groups = variables["hostvars"], variables["groups"]
-        self.preflight: Mapping[str, Any] = self.value("preflight_result", {})
-        # Unlike the groups, this list doesn't contain the hosts that --limit excludes.
-        self.hosts: list[str] = list(variables["ansible_play_hosts_all"])
+
+    @functools.cached_property
+    def preflight(self) -> Mapping[str, Any]:
+        result: Mapping[str, Any] = self.value("preflight_result", {})
+        return result
+
+    @functools.cached_property
+    def hosts(self) -> list[str]:
+        """The hosts of the play. Unlike the groups, they don't contain the hosts that --limit excludes."""
+        return list(self._variables["ansible_play_hosts_all"])
 
     def value(self, name: str, default: Any) -> Any:
         return self._template(self._variables[name]) if name in self._variables else default
+
+    def keyword(self, name: str) -> Any:
+        """A keyword such as `become`, from the user's play that ran the roles on this host, or else from the command line and ansible.cfg."""
+        return self._variables.get(STATE, {}).get("keywords", {}).get(name, context.CLIARGS.get(name))
 
     def topology(self) -> str:
         """The topology as JSON, with the changes of names and ports that this run has completed."""

@@ -30,12 +30,17 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_sta
 
 @dataclass(frozen=True)
 class Run:
-    """The current run of Ansible: its hosts, whether --limit selected them, the number of forks, and the storage to take over."""
+    """The current run of Ansible: its hosts, whether --limit selected them, the number of forks, and the storage to take over.
+
+    In a user's play, `starting` has the members that the role horaemeta starts now, and `waiting` the members of later batches.
+    """
 
     hosts: Sequence[str]
     limited: bool
     forks: int
     taken: str
+    starting: Sequence[str] = ()
+    waiting: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -67,6 +72,7 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
         findings += run_rules.restore(topology, observed, this_run.hosts)
     if args["deploy"]:
         findings += run_rules.forks(topology, observed, this_run.forks)
+        findings += run_rules.serial(topology, observed, this_run.starting, this_run.waiting)
         findings += run_rules.limit(topology, states, args["replaced"]) if this_run.limited else []
         # A repair or a restore completes the interrupted restore.
         findings += run_rules.restored(states) if not (args["repair"] or args["restore"]) else []

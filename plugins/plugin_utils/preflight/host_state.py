@@ -50,6 +50,8 @@ class HostState:
     places: Mapping[str, Tuple[str, bool, str]] = field(default_factory=dict)
     packages: Mapping[str, str] = field(default_factory=dict)
     access: Sequence[str] = field(default_factory=list)
+    # Variables that the host got from a playbook, and that this run doesn't have.
+    lacking_variables: Sequence[str] = field(default_factory=list)
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))

@@ -37,6 +37,15 @@ def forks(topology: Topology, observed: Observation, number: int) -> Faults:
         yield (), message, "Use --forks %d, or more." % len(topology.members)
 
 
+@rule("run.serial")
+def serial(topology: Topology, observed: Observation, starting: Sequence[str], waiting: Sequence[str]) -> Faults:
+    """Refuse a batch that is too small for a quorum. Its members would wait for the members of the next batch until they time out."""
+    running = {member.host for member in observed.members if member.voting} | set(starting)
+    if waiting and len(running) < topology.quorum:
+        message = "`serial` starts them before %s, but %d members have to start together for a quorum." % (", ".join(waiting), topology.quorum)
+        yield starting, message, "Remove `serial` from this play. The role never restarts a running member."
+
+
 @rule("run.limit")
 def limit(topology: Topology, states: Mapping[str, HostState], replaced: Sequence[str] = ()) -> Faults:
     """Refuse new ports or addresses if other hosts aren't part of the run. Their daemons would use the old address and treat the moved daemon as dead."""

@@ -15,7 +15,7 @@
     configs: "{{ [__horaedb_parts.config] + lookup('horaedb.cluster.run', 'users_configs') }}"
     environment: "{{ horaedb_environment }}"
     unit: "{{ __horaedb_parts.unit | horaedb.cluster.service_unit }}"
-    files: "{{ __horaedb_parts.files | horaedb.cluster.host_files }}"
+    files: "{{ __horaedb_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaedb | default([]) }}"
     links:
       - path: "{{ horaedb_config_dir | normpath }}/horaedb.toml"
         target: "@current@/horaedb.toml"

@@ -5,5 +5,8 @@
     groups: horaemeta_moved
   changed_when: false
 
+- name: Stage HoraeMeta without the former port
+  ansible.builtin.import_tasks: stage.yml
+
 - name: Restart the member without the former port
-  ansible.builtin.import_tasks: restart.yml
+  ansible.builtin.import_tasks: restart_member.yml

@@ -19,7 +19,7 @@
              | horaedb.cluster.to_toml }}
     environment: "{{ horaemeta_environment }}"
     unit: "{{ __horaemeta_parts.unit | horaedb.cluster.service_unit }}"
-    files: "{{ __horaemeta_parts.files | horaedb.cluster.host_files }}"
+    files: "{{ __horaemeta_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaemeta | default([]) }}"
     links:
       - path: "{{ horaemeta_config_dir | normpath }}/horaemeta.toml"
         target: "@current@/horaemeta.toml"

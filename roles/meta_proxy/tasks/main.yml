@@ -1,9 +1,7 @@
 ---
 - name: Run preflight
-  ansible.builtin.include_role:
-    name: horaedb.cluster.preflight
-  # status.yml and backup.yml leave a result without `access`, because they check less.
-  when: preflight_result.access is not defined
+  ansible.builtin.include_role: {name: horaedb.cluster.preflight, tasks_from: for_role}
+  vars: {__preflight_caller: meta_proxy}
 
 - name: Converge the proxy
   ansible.builtin.import_tasks: converge.yml
@@ -11,3 +9,9 @@
 - name: Converge the HTTPS proxy
   ansible.builtin.include_tasks: https.yml
   when: inventory_hostname in preflight_result.access.https | default([])
+
+- name: Report a staged change
+  horaedb.cluster.show:
+    text: >-
+      {{ inventory_hostname }}: the change of the proxy is only staged. An import of horaedb.cluster.site applies it, unless --tags leaves it out.
+  when: meta_proxy_result.stale | default(false)

@@ -34,6 +34,6 @@
       ansible.builtin.fail:
         msg: >-
           {{ 'stopped; see the message of ' ~ __operation_failures.hosts[0] if inventory_hostname != __operation_failures.hosts[0]
-             else __step.last_message | default(__operation_failures.message, true) if __step.only_checks | default(false)
+             else __step.last_message | default('The run was refused for the reason above.', true) if __step.only_checks | default(false)
              else __operation_end.msg | default(__operation_failures.message) }}
       when: inventory_hostname in __operation_failures.hosts

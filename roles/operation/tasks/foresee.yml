@@ -1,5 +1,9 @@
 ---
 # In check mode, finds out what site.yml would do to each daemon of this host. The filter `site_plan` and the module `cluster_status` use the results.
+- name: Read the record of playbook variables
+  ansible.builtin.include_tasks: check_host.yml
+  when: preflight_host is not defined
+
 - name: Check the member
   when: preflight_result.topology.members | selectattr('host', 'equalto', inventory_hostname) | length > 0
   block:
