@@ -157,6 +157,8 @@ def variables(bin_folder: Path) -> Mapping[str, str]:
         # Ansible doesn't start with a locale that isn't UTF-8 or isn't installed, and ssh forwards the user's locale.
         "LC_ALL": "C.UTF-8",
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+        # Tests kill a run when a task begins, and only this callback prints each task at that moment.
+        "ANSIBLE_STDOUT_CALLBACK": "default",
         "MOLECULE_GLOB": "molecule/*/molecule.yml",
         "MOLECULE_COMMAND_BORDERS": "false",
         # uv installs no bytecode, and compiling at each start doubles Ansible's start time. The cache folder keeps bytecode out of the checkout.
