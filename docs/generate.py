@@ -41,6 +41,7 @@ def readme(role: str) -> str:
         entries: Dict[str, Dict[str, Any]] = yaml.safe_load(stream)["argument_specs"]
     main = entries.pop("main")
     lines = ["# horaedb.cluster." + role, "", main["short_description"] + ".", "", *_paragraphs(main["description"])]
+    lines += ["```yaml", main["examples"].rstrip(), "```", ""]
     if main["options"]:
         changes = {name: row.change.value for name, row in variables.variables(role).items()} if role in variables.TABLE else {}
         if role in variables.OTHER_SERVICES:

@@ -19,7 +19,7 @@ from tests.support import certificate, manual
 from tests.support.playbook import ROOT
 
 INSTALL_FILES = [block for block in manual.blocks() if block.page == "install.md" and block.file]
-VARIABLES = [block for block in manual.blocks("yaml") if block not in INSTALL_FILES and not block.text.startswith("plugin:")]
+VARIABLES = [block for block in manual.blocks("yaml") if block not in INSTALL_FILES and not block.text.startswith(("plugin:", "- "))]
 COMMANDS = [shlex.split(line) for block in manual.blocks("sh") for line in block.text.splitlines() if re.match(r"\S*ansible-playbook ", line)]
 INSTALLATIONS = [block for block in manual.blocks("sh") if "ansible-galaxy" in block.text]
 # Names of tables, metrics and modules that look like variables.

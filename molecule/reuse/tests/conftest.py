@@ -50,6 +50,23 @@ PLAYBOOKS = {
     - horaedb.cluster.meta_proxy
     - horaedb.cluster.horaedb
 """,
+    "port.yml": """
+- name: Admit the hosts
+  hosts: tsdb_meta:tsdb_data
+  become: true
+  vars: {horaedb_cluster_firewall: true}
+  vars_files: [tsdb.yml]
+  roles: [horaedb.cluster.access]
+
+- name: Change the port
+  hosts: tsdb_data
+  become: true
+  vars_files: [tsdb.yml]
+  roles:
+    - {role: horaedb.cluster.horaedb, horaedb_http_port: 5555}
+
+- ansible.builtin.import_playbook: horaedb.cluster.site
+""",
     "role.yml": """
 - name: Run a single role
   hosts: "{{ 'tsdb_meta' if role == 'horaemeta' else 'tsdb_data' }}"
@@ -82,6 +99,16 @@ class Repository:
         inventory = self.folder / "hosts.json"
         return playbook.run(name, inventory, *arguments, variables=variables, environment=_ansible_env(self.folder), cwd=self.folder)
 
+    def molecule(self, files, variables):
+        """Run the scenario in these files on the project's hosts, with all variables in its inventory."""
+        programs = {name: str(self.folder / VARIABLES[name]) for name in ("horaemeta_binary", "horaedb_binary")}
+        hosts = {**json.loads((self.folder / "hosts.json").read_text()), **OUR_GROUPS, "all": {"vars": {**VARIABLES, **programs, **variables}}}
+        for name, text in {**files, "test-inventory/hosts.json": json.dumps(hosts)}.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text(text)
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("MOLECULE_", "ANSIBLE_"))} | _ansible_env(self.folder)
+        return subprocess.run(["molecule", "test"], cwd=self.folder, env=environment, capture_output=True, text=True, timeout=600, check=False)
+
 
 @pytest.fixture(scope="session")
 def repository(inventory: pathlib.Path, tmp_path_factory: pytest.TempPathFactory) -> Repository:
@@ -103,7 +130,7 @@ def repository(inventory: pathlib.Path, tmp_path_factory: pytest.TempPathFactory
 
 def _ansible_env(folder: pathlib.Path) -> dict[str, str]:
     """Return environment variables that select Ansible's defaults, regardless of the machine and the checkout."""
-    return {"ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(folder / "collections")}
+    return {"ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(folder / "collections"), "ANSIBLE_REMOTE_USER": "root"}
 
 
 def _galaxy(folder: pathlib.Path, *arguments: str) -> None:
@@ -120,7 +147,7 @@ def _hosts(inventory: pathlib.Path) -> dict[str, object]:
 
     def group(prefix: str) -> dict[str, object]:
         hosts = {
-            host: {name: value for name, value in values.items() if name.startswith("ansible_")}
+            host: {name: value for name, value in values.items() if name.startswith("ansible_") and name != "ansible_user"}
             for host, values in hostvars.items()
             if host.startswith(prefix)
         }

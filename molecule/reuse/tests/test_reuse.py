@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import tarfile
 from collections import Counter
 from collections.abc import Callable
@@ -10,14 +11,17 @@ from typing import Any
 
 import pytest
 
-from tests.support import fingerprint
-from tests.support.cluster import Cluster, until
+from tests.support import fingerprint, manual
+from tests.support.cluster import Cluster, Ported, until
+from tests.support.load import Writer
+from tests.support.playbook import ROOT
 from tests.support.rows import Rows
 from tests.support.services import process
 
 KEEPERS = ("keeper1", "keeper2", "keeper3")
 STORES = ("store1", "store2")
 DAEMONS = {**dict.fromkeys(KEEPERS, ("horaemeta", "horaedb-shard-keeper")), **dict.fromkeys(STORES, ("horaedb-meta-proxy", "horaedb"))}
+WITH_VARIABLES = ("--inventory", "our_groups.json", "--extra-vars", "@tsdb.yml")
 
 
 @pytest.fixture(scope="module")
@@ -114,7 +118,7 @@ def test_site_from_the_installed_collection_finds_nothing_to_do(repository: Any,
     before = {(host, name): process(on(host), name) for host, names in DAEMONS.items() for name in names}
     with pytest.raises(KeyError):
         user_cluster.record()
-    site = ("horaedb.cluster.site", None, "--inventory", "our_groups.json", "--extra-vars", "@tsdb.yml")
+    site = ("horaedb.cluster.site", None, *WITH_VARIABLES)
     run = repository.run(*site)
     assert run.rc == 0, run.output
     assert run.changed == 1, "expected one change, the new record:\n" + run.output
@@ -122,3 +126,32 @@ def test_site_from_the_installed_collection_finds_nothing_to_do(repository: Any,
     user_cluster.assert_whole()
     second_run = repository.run(*site)
     assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
+
+
+def test_the_playbooks_in_the_readmes_of_the_roles_run(repository, user_cluster):
+    readmes = sorted(ROOT.glob("roles/*/README.md"))
+    for readme in readmes:
+        (repository.folder / "example.yml").write_text(re.search(r"```yaml\n(.*?)```", readme.read_text(), re.DOTALL)[1])
+        run = repository.run("example.yml", None, *WITH_VARIABLES)
+        assert run.rc == 0 and run.recap, (readme, run.output)
+    assert readmes
+    user_cluster.assert_whole()
+
+
+def test_a_playbook_with_sudo_rolls_a_port_that_site_then_needs(repository, user_cluster):
+    """`become` and all variables are only in the user's plays."""
+    with Writer(Ported(user_cluster.members, user_cluster.nodes, other_http_port=5555)) as writer:
+        run = repository.run("port.yml", None, "--user", "ops")
+        assert run.rc == 0 and "Success: " in run.output, run.output
+    assert writer.assert_kept()
+    second_run = repository.run("port.yml", None, "--user", "ops")
+    assert (second_run.rc, second_run.changed) == (0, 0), second_run.output
+    refused = repository.run("horaedb.cluster.site", None, *WITH_VARIABLES)
+    assert refused.rc != 0 and "this run lacks them: horaedb_cluster_firewall, horaedb_http_port." in refused.output, refused.output
+
+
+def test_the_wrapper_role_of_the_manual_passes_its_molecule_scenario(repository, on):
+    files = {block.file: block.text for block in manual.blocks("yaml") if block.file.startswith(("./roles/", "./molecule/"))}
+    result = repository.molecule(files, {"horaedb_http_port": 5555, "horaedb_cluster_firewall": True})
+    assert result.returncode == 0, result.stdout + result.stderr
+    assert on("store1").check_output("systemctl show --value --property=LimitNOFILE horaedb") == "131072"

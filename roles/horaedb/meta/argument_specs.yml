@@ -5,6 +5,13 @@ argument_specs:
     description:
       - Installs program, configuration, user and unit of a HoraeDB data node in one transaction, and starts it if it isn't running.
       - Never restarts a running process. To apply a staged change to it, use the entry point C(restart), one host at a time.
+      - It needs root, the groups C(horaemeta) and C(horaedb), and the variables C(horaemeta_binary) and C(horaedb_binary).
+        The members and the proxy must be running.
+    examples: |
+      - hosts: horaedb
+        become: true
+        roles: [horaedb.cluster.meta_proxy, horaedb.cluster.horaedb]
+      - ansible.builtin.import_playbook: horaedb.cluster.site
     options: &options
       horaedb_binary:
         type: raw

@@ -8,6 +8,12 @@ argument_specs:
       - HoraeDB also connects through it to etcd, which has the shard locks. Without the proxy, HoraeDB keeps using a member whose host is down, and closes
         shards.
       - Does nothing with a single member, or if C(horaedb_meta_endpoint) isn't V(proxy).
+      - It needs root, the groups C(horaemeta) and C(horaedb), and the variables C(horaemeta_binary) and C(horaedb_binary).
+        The members must be running.
+    examples: |
+      - hosts: horaedb
+        become: true
+        roles: [horaedb.cluster.meta_proxy]
     options: &options
       meta_proxy_port:
         type: int

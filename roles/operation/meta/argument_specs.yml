@@ -10,6 +10,12 @@ argument_specs:
         that end during a manual downtime, C(fail) for the C(rescue) section of a play.
       - C(tasks_from) C(wait_ready) waits like C(main), without the write-read test. The result is in C(operation_wait_ready). Both end hung members on their
         own hosts (C(end_hung_members)).
+      - It needs root, the groups C(horaemeta) and C(horaedb), and the variables C(horaemeta_binary) and C(horaedb_binary).
+        The role preflight must have run.
+    examples: |
+      - hosts: horaemeta:horaedb
+        become: true
+        roles: [horaedb.cluster.preflight, horaedb.cluster.operation]
     options:
       operation_step:
         type: str

@@ -8,11 +8,16 @@ argument_specs:
       - Tests a remote object store or WAL from every data node of the play (module C(horaedb.cluster.storage_check)), and writes this cluster's owner mark into
         it. docs/rules.md explains every finding.
       - Changes nothing on the hosts, and reports all findings at once. docs/rules.md explains every rule.
-      - The roles horaemeta, horaedb, meta_proxy and shard_keeper run it automatically if the play hasn't run it yet.
-      - The options of the other roles describe the cluster. Set them in the inventory or in C(vars) of the play, so that every play uses the same values.
+      - The roles access, horaemeta, horaedb, meta_proxy and shard_keeper run it automatically for hosts and values that it hasn't checked yet.
+      - The options of the other roles describe the cluster. The values of this play also apply to the playbooks that you import afterwards.
       - The result is the variable C(preflight_result) on every host of the play. It has the return values of M(horaedb.cluster.topology_check), such as
         C(topology), C(operation), C(leader), C(lost) and C(remote).
       - C(preflight_host) has the return values of M(horaedb.cluster.host_check) for each host.
+      - It needs root, the groups C(horaemeta) and C(horaedb), and the variables C(horaemeta_binary) and C(horaedb_binary).
+    examples: |
+      - hosts: horaemeta:horaedb
+        become: true
+        roles: [horaedb.cluster.preflight]
     options:
       preflight_take_lock:
         type: bool

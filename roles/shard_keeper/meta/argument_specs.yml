@@ -10,6 +10,12 @@ argument_specs:
       - If its own member hangs after an election, the keeper moves the leadership away and requests a kill from a systemd unit that does nothing else. It also
         revokes the leader key of a member that can't lead, so that the cluster needn't wait for the end of its lease.
       - The keeper only ends its own member. It acts on shards and on the leader key only while its member leads. C(docs/keeper.md) has the details.
+      - It needs root, the groups C(horaemeta) and C(horaedb), and the variables C(horaemeta_binary) and C(horaedb_binary).
+        The host must be a member.
+    examples: |
+      - hosts: horaemeta
+        become: true
+        roles: [horaedb.cluster.horaemeta, horaedb.cluster.shard_keeper]
     options: &options
       shard_keeper_enabled:
         type: bool
