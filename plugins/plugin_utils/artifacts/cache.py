@@ -14,12 +14,26 @@ import json
 import os
 import pathlib
 import stat
-from typing import IO, Callable, ContextManager, Mapping, Optional
+from typing import IO, Callable, ContextManager, Mapping, NamedTuple, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common import file_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, unnamed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+
+
+class Unavailable(Refused):
+    """A registry or a URL didn't deliver the program."""
+
+
+class Resolved(NamedTuple):
+    """The digest of a source that can change. `failure`: the source's error, if the digest is from an earlier run."""
+
+    digest: str
+    failure: str
+
+    def remarks(self) -> list[str]:
+        return ["%s The cached program from an earlier run is used." % self.failure] if self.failure else []
 
 
 def cache_dir(environ: Mapping[str, str]) -> pathlib.Path:
@@ -47,16 +61,22 @@ def keep(cache: pathlib.Path, write: Callable[[IO[bytes]], None], check: Optiona
     return folder / digest
 
 
-def once_in_a_run(cache: pathlib.Path, run: str, key: str, request: Callable[[], str]) -> str:
-    """Return the same value for all hosts of a run, even if it changes later."""
-    value_file = cache / "runs" / hashlib.sha256(key.encode()).hexdigest()
-    with locked(value_file):
-        previous_run, _space, value = value_file.read_text(encoding="ascii").partition(" ") if value_file.exists() else ("", "", "")
+def once_in_a_run(cache: pathlib.Path, run: str, key: str, request: Callable[[], str]) -> Resolved:
+    """Return the same digest for all hosts of a run, even if it changes later. If the source is unavailable, return its last digest."""
+    record = cache / "runs" / hashlib.sha256(key.encode()).hexdigest()
+    with locked(record):
+        previous_run, _space, rest = record.read_text(encoding="utf-8").partition(" ") if record.exists() else ("", "", "")
+        digest, _space, failure = rest.partition(" ")
         if not run or previous_run != run:
-            value = request()
-            with replacing(str(value_file)) as stream:
-                stream.write(("%s %s" % (run, value)).encode())
-    return value
+            try:
+                digest, failure = request(), ""
+            except Unavailable as error:
+                failure = str(error)
+            with replacing(str(record)) as stream:
+                stream.write(("%s %s %s" % (run, digest, failure)).rstrip().encode())
+    if not digest:
+        raise Unavailable(failure)
+    return Resolved(digest, failure)
 
 
 def digest_of(path: pathlib.Path, cache: pathlib.Path) -> str:

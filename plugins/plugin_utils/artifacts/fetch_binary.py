@@ -20,6 +20,8 @@ from typing import IO, Any, Callable, List, Mapping, Protocol, Sequence, TypeVar
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused, sha256_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import (
+    Resolved,
+    Unavailable,
     cache_dir,
     cached_file,
     digest_of,
@@ -167,7 +169,7 @@ class UncheckedDownload(Artifact):
     open_url: Callable[..., Any]
 
     def sha256(self) -> str:
-        return once_in_a_run(self.cache, self.run, self.url, lambda: self._fetched().name)
+        return self._resolve().digest
 
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()
@@ -177,7 +179,11 @@ class UncheckedDownload(Artifact):
         return path
 
     def remarks(self) -> List[str]:
-        return ["%s was installed without a checksum. The received file has sha256:%s; set this checksum." % (redact_url(self.url), self.sha256())]
+        unchecked = "%s was installed without a checksum. The received file has sha256:%s; set this checksum." % (redact_url(self.url), self.sha256())
+        return [*self._resolve().remarks(), unchecked]
+
+    def _resolve(self) -> Resolved:
+        return once_in_a_run(self.cache, self.run, self.url, lambda: self._fetched().name)
 
     def _fetched(self) -> pathlib.Path:
         return keep(self.cache, lambda stream: fetch(self.url, stream, self.open_url))
@@ -218,7 +224,7 @@ class Mirrors(Artifact):
                 continue
             self.failures.extend(failure for failure in failures if failure not in self.failures)
             return response
-        raise Refused("none of %d mirrors has it: %s" % (len(self.sources), " ".join(failures)))
+        raise Unavailable("none of %d mirrors has it: %s" % (len(self.sources), " ".join(failures)))
 
 
 def fetch(url: str, stream: IO[bytes], open_url: Callable[..., Any]) -> None:
@@ -228,13 +234,13 @@ def fetch(url: str, stream: IO[bytes], open_url: Callable[..., Any]) -> None:
             shutil.copyfileobj(response, stream, _CHUNK)
             length = int(response.headers.get("Content-Length") or stream.tell())
     except urllib.error.HTTPError as error:
-        raise Refused("%s answers %d %s: check the address." % (redact_url(url), error.code, error.reason)) from error
+        raise Unavailable("%s answers %d %s: check the address." % (redact_url(url), error.code, error.reason)) from error
     except urllib.error.URLError as error:
-        raise Refused("the controller can't fetch %s: %s." % (redact_url(url), _reason_text(error.reason))) from error
+        raise Unavailable("the controller can't fetch %s: %s." % (redact_url(url), _reason_text(error.reason))) from error
     except (OSError, ValueError, http.client.HTTPException) as error:
-        raise Refused("the controller can't fetch %s: %s." % (redact_url(url), _reason_text(error))) from error
+        raise Unavailable("the controller can't fetch %s: %s." % (redact_url(url), _reason_text(error))) from error
     if stream.tell() < length:
-        raise Refused("the download of %s ended after %d of %d bytes: try again." % (redact_url(url), stream.tell(), length))
+        raise Unavailable("the download of %s ended after %d of %d bytes: try again." % (redact_url(url), stream.tell(), length))
 
 
 def redact_url(url: str) -> str:

@@ -12,7 +12,7 @@ import json
 import pathlib
 import shutil
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import IO
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
@@ -45,22 +45,24 @@ class ImageProgram:
         return 0
 
     def local(self) -> pathlib.Path:
-        digest_file = self._digest_file()
-        with cache.locked(digest_file):
-            if digest_file.exists():
-                cached = cache.cached_file(self.cache, digest_file.read_text(encoding="ascii"))
-                if cached:
-                    return self._checked(cached)
-            path = cache.keep(self.cache, self._extract)
-            with replacing(str(digest_file)) as stream:
-                stream.write(path.name.encode())
-        return self._checked(path)
+        return self._checked(self._program())
 
     def remarks(self) -> list[str]:
         if self.reference.archive or self.reference.digest:
             return []
-        exact = self.reference.at(self._digest())
-        return ["%s is a tag, which can point to another image later. To pin the current image, write %s." % (self.reference, exact)]
+        tag = self._resolve_tag()
+        exact = self.reference.at(tag.digest)
+        return [*tag.remarks(), "%s is a tag, which can point to another image later. To pin the current image, write %s." % (self.reference, exact)]
+
+    def _program(self) -> pathlib.Path:
+        digest_file = self._digest_file()
+        with cache.locked(digest_file):
+            path = cache.cached_file(self.cache, digest_file.read_text(encoding="ascii")) if digest_file.exists() else None
+            if not path:
+                path = cache.keep(self.cache, self._extract)
+                with replacing(str(digest_file)) as stream:
+                    stream.write(path.name.encode())
+        return path
 
     def _checked(self, path: pathlib.Path) -> pathlib.Path:
         if self.expected and path.name != self.expected:
@@ -74,9 +76,16 @@ class ImageProgram:
         """Return the digest of the image, or of the file if it is an archive."""
         if self.reference.archive:
             return cache.digest_of(pathlib.Path(self.reference.name), self.cache)
-        if self.reference.digest:
-            return self.reference.digest
-        return cache.once_in_a_run(self.cache, self.run, str(self.reference), lambda: self.client.digest(self.reference))
+        return self.reference.digest or self._resolve_tag().digest
+
+    def _resolve_tag(self) -> cache.Resolved:
+        def pull() -> str:
+            # A digest only replaces the last one after its pull, which may hit a rate limit.
+            digest = self.client.digest(self.reference)
+            replace(self, reference=self.reference.at(digest))._program()
+            return digest
+
+        return cache.once_in_a_run(self.cache, self.run, str(self.reference), pull)
 
     def _digest_file(self) -> pathlib.Path:
         # An archive's digest doesn't identify one of its images; a registry's digest does.
@@ -94,7 +103,7 @@ class ImageProgram:
                 extract(layers_of(files, tag, digest, self.client.architecture), self.path, stream.write)
         except Refused as refused:
             message = str(refused)
-            raise Refused(message if message.startswith(str(self.reference)) else "%s: %s" % (self.reference, message)) from None
+            raise type(refused)(message if message.startswith(str(self.reference)) else "%s: %s" % (self.reference, message)) from None
         finally:
             shutil.rmtree(scratch, ignore_errors=True)
 

@@ -19,7 +19,7 @@ import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import Unavailable
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import ImageReference
 
 # Seconds. A registry that needs longer for a digest is down. A pull may use a slow connection.
@@ -78,7 +78,7 @@ class Skopeo:
     def _call(self, verb: Sequence[str], arguments: Sequence[str], reference: ImageReference, limit: int) -> bytes:
         program = shutil.which("skopeo")
         if program is None:
-            raise Refused(
+            raise Unavailable(
                 "%s: skopeo is not on this controller's PATH. Install it (apt-get install skopeo, dnf install skopeo), or give the image as "
                 "an archive: oci-archive:/path." % reference
             )
@@ -91,9 +91,9 @@ class Skopeo:
             try:
                 process = self.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=limit, check=False)
             except subprocess.TimeoutExpired:
-                raise Refused("%s: the registry didn't answer within %d s." % (reference, limit)) from None
+                raise Unavailable("%s: the registry didn't answer within %d s." % (reference, limit)) from None
         if process.returncode != 0:
-            raise Refused("%s: %s." % (reference, explain(process.stderr.decode(errors="replace"))))
+            raise Unavailable("%s: %s." % (reference, explain(process.stderr.decode(errors="replace"))))
         return bytes(process.stdout)
 
     @contextlib.contextmanager

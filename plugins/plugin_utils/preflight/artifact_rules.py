@@ -16,6 +16,7 @@ from typing import Any, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import Unavailable
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import host_image, named, packages_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import (
     DOWNLOAD_VARIABLES,
@@ -38,7 +39,8 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_sta
 
 @rule("artifact.binary")
 def refused_binary(role: str, hosts: Sequence[str], refused: Refused, uses_checksum: bool = False) -> Faults:
-    yield hosts, str(refused), "Correct %s_binary%s." % (role, " or %s_checksum" % role if uses_checksum else "")
+    action = "This controller has no copy of the program. Run again when the source is available, or correct" if isinstance(refused, Unavailable) else "Correct"
+    yield hosts, str(refused), "%s %s_binary%s." % (action, role, " or %s_checksum" % role if uses_checksum else "")
 
 
 @rule("artifact.source", WARNING)

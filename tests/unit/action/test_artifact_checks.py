@@ -24,7 +24,7 @@ def test_invalid_binary_sources_of_all_hosts_are_reported_together(play: Play) -
     run.refused(("[artifact.binary] d1: ", "artifacts/not-there"))
     assert not run.has_line("[artifact.binary] d1: ", "horaedb_checksum")
     run.refused(("[artifact.binary] d2: ", "URL", "sha256", "horaedb_checksum"))
-    run.refused(("[artifact.binary] d3: ", "http://127.0.0.1:1/horaedb-server", "Connection refused"))
+    run.refused(("[artifact.binary] d3: ", "http://127.0.0.1:1/horaedb-server", "Connection refused", "when the source is available"))
     run.refused(("[artifact.binary] d4: ", "binary.src", "list"))
 
 

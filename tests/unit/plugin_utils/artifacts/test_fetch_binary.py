@@ -171,9 +171,17 @@ def test_an_unchecked_download_is_fetched_once_per_run_and_reported(tmp_path: pa
         unchecked("two").local()
 
 
+def test_an_unchecked_download_keeps_its_last_file_while_the_url_fails(tmp_path: pathlib.Path, server: str) -> None:
+    UncheckedDownload(server + "/program", "one", tmp_path / "c", open_url).local()
+    (tmp_path / "www" / "program").unlink()
+    source = UncheckedDownload(server + "/program", "two", tmp_path / "c", open_url)
+    assert source.local().read_bytes() == CONTENT
+    assert "answers 404" in source.remarks()[0] and "earlier run" in source.remarks()[0]
+
+
 def test_once_in_a_run_caches_a_value_per_run(tmp_path: pathlib.Path) -> None:
     values = iter("abcd")
-    assert "".join(once_in_a_run(tmp_path, run, "tag", lambda: next(values)) for run in ("1", "1", "2", "2", "", "")) == "aabbcd"
+    assert "".join(once_in_a_run(tmp_path, run, "tag", lambda: next(values)).digest for run in ("1", "1", "2", "2", "", "")) == "aabbcd"
 
 
 @pytest.mark.usefixtures("program")

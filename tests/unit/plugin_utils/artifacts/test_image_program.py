@@ -140,7 +140,7 @@ def test_a_corrupt_or_deleted_cache_file_is_pulled_again(client: FakeSkopeo, cac
 
 
 def test_a_partial_pull_of_a_killed_run_is_cleaned_up(client: FakeSkopeo, cache: pathlib.Path) -> None:
-    digest_file = image(client, cache)._digest_file()
+    digest_file = image(client, cache, TAGGED_IMAGE + "@" + client.layout.top[0]["digest"])._digest_file()
     (digest_file.with_suffix(".part") / "blobs").mkdir(parents=True)
     assert image(client, cache).local().read_bytes() == CONTENT
     assert not list(cache.rglob("*.part*"))
@@ -151,7 +151,7 @@ def test_a_damaged_image_leaves_nothing_in_the_cache(client: FakeSkopeo, cache: 
     """Otherwise the next run could find an incomplete program."""
     manifest = json.loads(client.layout.blob(client.layout.top[0]["digest"]).read_text())
     damage(client.layout.blob(manifest["layers"][0]["digest"]))
-    with pytest.raises(Refused, match=r"^%s: (layer )?sha256:\w+ is (damaged|missing)" % TAGGED_IMAGE):
+    with pytest.raises(Refused, match=r"^%s@sha256:\w+: (layer )?sha256:\w+ is (damaged|missing)" % TAGGED_IMAGE):
         image(client, cache).local()
     assert [path.name for path in (cache / "artifacts").iterdir()] == []
     assert not [path for path in (cache / "images").iterdir() if path.suffix != ".lock"]
@@ -165,7 +165,41 @@ def test_a_registry_outage_is_reported_and_a_later_pull_works(client: FakeSkopeo
     with pytest.raises(Refused, match="^%s.*: nothing listens there .*connection refused" % TAGGED_IMAGE):
         image(client, cache, TAGGED_IMAGE + "@sha256:" + "1" * 64 if pinned else TAGGED_IMAGE).local()
     client.error_output = ""
-    assert image(client, cache).local().read_bytes() == CONTENT
+    assert image(client, cache, run="two").local().read_bytes() == CONTENT
+
+
+@pytest.mark.parametrize("expected", [None, SHA256])
+def test_a_tag_keeps_its_last_digest_while_the_registry_is_down(client: FakeSkopeo, cache: pathlib.Path, expected: str | None) -> None:
+    image(client, cache).local()
+    client.error_output = "toomanyrequests"
+    for run in ("two", "two", "three"):
+        source = image(client, cache, expected=expected, run=run)
+        assert source.sha256() == SHA256 and source.local().read_bytes() == CONTENT
+        assert source.remarks()[0] == TAGGED_IMAGE + ": toomanyrequests. The cached program from an earlier run is used."
+    assert client.subcommands() == ["inspect", "copy", "inspect", "inspect"], "each run waits for the registry once"
+    client.error_output = ""
+    assert len(image(client, cache, run="four").remarks()) == 1
+
+
+def test_a_moved_tag_keeps_its_last_digest_until_the_pull_succeeds(client: FakeSkopeo, cache: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    image(client, cache).local()
+    client.layout = Layout(tmp_path / "moved")
+    client.layout.image([layer(member(PATH, b"another"))])
+
+    def refuse_pulls(command: Sequence[str], **options: Any) -> Any:
+        return subprocess.CompletedProcess(command, 1, b"", b"toomanyrequests") if "copy" in command else client(command, **options)
+
+    assert image(refuse_pulls, cache, run="two").local().read_bytes() == CONTENT
+    assert image(client, cache, run="three").local().read_bytes() == b"another"
+
+
+def test_an_unavailable_tag_without_a_last_digest_is_requested_once_per_run(client: FakeSkopeo, cache: pathlib.Path) -> None:
+    """As the first of several mirrors, it would delay every task of every host."""
+    client.error_output = "down"
+    for _host in range(2):
+        with pytest.raises(Refused, match="down"):
+            image(client, cache).sha256()
+    assert client.subcommands() == ["inspect"]
 
 
 def test_only_skopeo_sees_the_registry_login(client: FakeSkopeo, cache: pathlib.Path) -> None:
