@@ -45,7 +45,8 @@ controller    | openssh-client       | openssh-clients    | reaching the hosts
 every host    | python3              | python3            | Ansible's modules, 3.8 or newer
 every host    | openssh-server, sudo | openssh-server, sudo | being reached
 every host    | logrotate            | logrotate          | the daemons' logs
-data nodes    | haproxy              | haproxy            | one address for several members; not with a single member
+every host    | nftables             | nftables           | the firewall, with horaedb_cluster_firewall
+data nodes    | haproxy              | haproxy            | one address for several members, and HTTPS
 data nodes    | liblzma5, zlib1g     | xz-libs, zlib      | horaedb-server is linked against them
 """
 

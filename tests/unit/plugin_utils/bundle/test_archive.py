@@ -36,6 +36,13 @@ def sample_items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "
     return bundle_archive.items_of(programs, wheels, Item("collection/c-%s.tar.gz" % version, b"c"), b"ansible-core\n", "3.11")
 
 
+def test_the_package_list_has_every_package_that_the_roles_install() -> None:
+    defaults = [yaml.safe_load(path.read_text()) for path in ROOT.glob("roles/*/defaults/main.yml")]
+    packages = {value for variables in defaults for name, value in variables.items() if name.endswith("_package")}
+    rows = [[cell.strip() for cell in line.split("|")] for line in bundle_archive.PACKAGES.splitlines() if not line.startswith("#")]
+    assert {"nftables", *packages} <= {debian for _where, debian, rhel, _purpose in rows if debian == rhel}
+
+
 def unpack_bundle(items: list[Item], parent: pathlib.Path) -> pathlib.Path:
     """Write the bundle, unpack it, and return its folder."""
     bundle_archive.write(items, parent / "bundle.tar", check=False)
