@@ -6,8 +6,8 @@ LAB = python3 -m lab
 help: ## show this
 	@sed -n 's/^\([a-z-]*\)[a-z -]*: ## /\1\t/p' $(MAKEFILE_LIST)
 
-demo: ## deploy a cluster on six container hosts and print a query
-	$(LAB) demo
+demo: ## deploy a cluster on six container hosts and print a query; with the real daemons: make demo IMAGES=docker.io/apache
+	$(LAB) demo $(if $(IMAGES),--images $(IMAGES))
 
 test: ## lint, unit tests of the Python code, and a deployment on container hosts
 	$(LAB) test --suite quick

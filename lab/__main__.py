@@ -92,7 +92,9 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("arguments", nargs=argparse.REMAINDER)
     command.set_defaults(run=_tool)
 
-    commands.add_parser("demo", help="deploy a cluster on six hosts, and print a query").set_defaults(run=lambda _options: demo.run())
+    command = commands.add_parser("demo", help="deploy a cluster on six hosts, and print a query")
+    command.add_argument("--images", metavar="PREFIX", help=f"take the real daemons from upstream's images: {demo.UPSTREAM}, or a mirror of it")
+    command.set_defaults(run=lambda options: demo.run(options.images))
 
     command = commands.add_parser("test", help="run all tests, or some stages of them")
     command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; default: all")

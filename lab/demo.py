@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
+import shutil
 import subprocess
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from lab import binaries, environment, hosts, recipe
+from lab import binaries, environment, hosts, packages, recipe
 from lab.console import LabError, announce
 from lab.model import Host, Lab
 from lab.paths import ROOT
@@ -21,6 +23,7 @@ LAB = Lab("demo")
 MEMBERS = tuple(Host(f"meta{number}", ("horaemeta",)) for number in (1, 2, 3))
 NODES = tuple(Host(f"db{number}", ("horaedb",)) for number in (1, 2, 3))
 INVENTORY = ROOT / "inventories" / "lab" / "hosts.yml"
+UPSTREAM, TAG = "docker.io/apache", "v2.1.0"
 HTTP_PORT = 5440
 QUERY_TIMEOUT = 30
 BANNER_LINE = "=" * 100
@@ -32,10 +35,10 @@ def kind_banner(simulators: bool) -> str:
     if simulators:
         text = (
             "SIMULATORS of HoraeMeta and HoraeDB run in this demo, over a real etcd: HoraeDB publishes no binaries.\n"
-            "To run the real ones: HORAE_META_BIN=/path/to/horaemeta-server HORAE_DB_BIN=/path/to/horaedb-server make demo"
+            f"To run the real ones from upstream's images: python3 -m lab down demo && make demo IMAGES={UPSTREAM}"
         )
     else:
-        text = "REAL BINARIES run in this demo, the ones named by HORAE_META_BIN and HORAE_DB_BIN."
+        text = "REAL BINARIES run in this demo."
     return f"{BANNER_LINE}\n{text}\n{BANNER_LINE}"
 
 
@@ -58,21 +61,40 @@ def _is_simulator(address: str) -> bool:
         raise LabError(f"the data node at {address} does not answer: {error}") from error
 
 
-def _play(playbook: Path, bin_folder: Path, variables: Mapping[str, str]) -> None:
-    command = [str(bin_folder / "ansible-playbook"), "-i", str(INVENTORY.parent), str(playbook)]
-    announce(f"\n$ ansible-playbook -i {INVENTORY.parent.relative_to(ROOT)} {playbook.relative_to(ROOT)}")
+def image_variables(prefix: str) -> dict[str, object]:
+    """Return the variables for the images below `prefix`. As in docker, a registry on this machine needs no TLS."""
+    variables: dict[str, object] = {f"{daemon}_binary": f"docker://{prefix.rstrip('/')}/{daemon}-server:{TAG}" for daemon in ("horaemeta", "horaedb")}
+    if re.match(r"(localhost|127\.0\.0\.1)([:/]|$)", prefix):
+        variables["horaedb_cluster_registry_tls_verify"] = False
+    return variables
+
+
+def refuse_other_daemons(record: Path, kind: str) -> None:
+    """Refuse to switch a deployed demo between simulators and real daemons, which can't read each other's data."""
+    if record.exists() and record.read_text(encoding="utf-8") != kind:
+        raise LabError(f"the demo was deployed with {record.read_text(encoding='utf-8')}; remove it first: python3 -m lab down demo")
+
+
+def _play(playbook: Path, bin_folder: Path, variables: Mapping[str, str], options: Sequence[str] = ()) -> None:
+    command = [str(bin_folder / "ansible-playbook"), "-i", str(INVENTORY.parent), str(playbook), *options]
+    announce(f"\n$ ansible-playbook -i {INVENTORY.parent.relative_to(ROOT)} {playbook.relative_to(ROOT)} {shlex.join(options)}".rstrip())
     result = subprocess.run(command, cwd=ROOT, env=variables, check=False)
     if result.returncode != 0:
-        raise LabError(f"{playbook.relative_to(ROOT)} failed; the hosts are still there: `python3 -m lab list`, and `make demo` resumes from here")
+        raise LabError(f"{playbook.relative_to(ROOT)} failed; the hosts are still there: `python3 -m lab list`, and the same command resumes from here")
 
 
-def run() -> None:
+def run(images: str | None = None) -> None:
     started = time.monotonic()
     bin_folder = environment.ensure("demo", (environment.VENV, environment.ENGINE))
-    binary_paths = binaries.ensure(str(bin_folder / "python"))
+    if images and shutil.which("skopeo") is None:
+        packages.install({"skopeo": "the collection pulls images with it"})
+    binary_paths = {} if images else binaries.ensure(str(bin_folder / "python"))
+    record, kind = LAB.folder / "daemons", "real daemons" if images or binary_paths else "simulators"
+    refuse_other_daemons(record, kind)
     hosts.up(LAB, [*MEMBERS, *NODES], recipe.default_distro(), INVENTORY)
     variables = {**environment.variables(bin_folder), **binary_paths}
-    _play(ROOT / "site.yml", bin_folder, variables)
+    _play(ROOT / "site.yml", bin_folder, variables, ["-e", json.dumps(image_variables(images))] if images else [])
+    record.write_text(kind, encoding="utf-8")
     _play(ROOT / "playbooks" / "status.yml", bin_folder, variables)
     address = hosts.find(LAB, NODES[0].name).address
     announce("\n" + kind_banner(_is_simulator(address)))

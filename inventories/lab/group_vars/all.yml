@@ -3,3 +3,4 @@
 horaemeta_binary: "{{ lookup('ansible.builtin.env', 'HORAE_META_BIN', default=inventory_dir ~ '/../../build/horaemeta-server') }}"
 horaedb_binary: "{{ lookup('ansible.builtin.env', 'HORAE_DB_BIN', default=inventory_dir ~ '/../../build/horaedb-server') }}"
 horaemeta_default_cluster_node_count: 3
+horaedb_cluster_firewall: true

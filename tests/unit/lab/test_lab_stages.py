@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Sequence
 
 import pytest
+import yaml
 
 from lab import (
     artifact,
@@ -385,6 +386,27 @@ def test_the_demo_prints_the_kind_of_daemons_and_a_query_command() -> None:
     assert words[-1] == "http://192.0.2.1:5440/sql"
     assert "content-type: application/json" in words
     assert words[words.index("-d") + 1] == '{"query": "SELECT \'it\'\'s\'"}'
+
+
+def test_the_demo_has_the_images_and_the_firewall_of_the_sample_inventory() -> None:
+    sample = yaml.safe_load((demo.ROOT / "inventories/cluster/group_vars/all/main.yml").read_text())
+    images = {name: sample[name].replace("docker://", "docker://docker.io/") for name in ("horaemeta_binary", "horaedb_binary")}
+    assert demo.image_variables(demo.UPSTREAM) == images
+    assert yaml.safe_load((demo.INVENTORY.parent / "group_vars/all.yml").read_text())["horaedb_cluster_firewall"] == sample["horaedb_cluster_firewall"]
+
+
+@pytest.mark.parametrize(("prefix", "is_verified"), [("127.0.0.1:5000/apache", False), ("localhost", False), ("localhost.example.com/apache", True)])
+def test_the_demo_requires_tls_from_registries_on_other_machines(prefix: str, is_verified: bool) -> None:
+    assert demo.image_variables(prefix).get("horaedb_cluster_registry_tls_verify", True) is is_verified
+
+
+def test_the_demo_does_not_switch_between_simulators_and_real_daemons(tmp_path: pathlib.Path) -> None:
+    record = tmp_path / "daemons"
+    demo.refuse_other_daemons(record, "real daemons")
+    record.write_text("simulators")
+    demo.refuse_other_daemons(record, "simulators")
+    with pytest.raises(LabError, match="lab down demo"):
+        demo.refuse_other_daemons(record, "real daemons")
 
 
 class SimulatorsPage(http.server.BaseHTTPRequestHandler):
