@@ -31,6 +31,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controll
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.fetch_binary import Artifact, DownloadSettings, source_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.skopeo import Registry
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.upload import Upload
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import daemon_options, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run
@@ -59,8 +60,9 @@ class ActionModule(ActionBase):
         end_with_the_run()
         result: Dict[str, Any] = super().run(tmp, task_vars)
         try:
-            result.update(self._transaction(daemon_options(self._task.args), task_vars or {}))
-        except Refused as refused:
+            with contextlib.ExitStack() as self._cleanup:
+                result.update(self._transaction(daemon_options(self._task.args), task_vars or {}))
+        except (Refused, output.NoOutput) as refused:
             result.update(failed=True, msg=str(refused))
         # With -vvv Ansible prints every option in `invocation`, including the configurations.
         result.pop("invocation", None)
@@ -78,8 +80,8 @@ class ActionModule(ActionBase):
         inspection, unchanged_result = self._inspect(args)
         if unchanged_result is not None:
             return unchanged_result
-        # A new host always needs the program, so send it now. If space is short, let the module report that first.
-        if source and not self._task.check_mode and shell_inspection.room_on_a_new_host(inspection) > 3 * source.size():
+        # A new host always needs the program, so send it now. If space is short, let the module check the host first.
+        if source and not self._task.check_mode and shell_inspection.room_on_a_new_host(inspection) and self._has_ample_space(args, source.size()):
             args["binary"] = self._send_program(args, source)
         result = self._module(args, task_vars)
         needs = result.pop("needs", None)
@@ -91,7 +93,7 @@ class ActionModule(ActionBase):
         if "image" in needs and image and image.archive:
             with _errors_with_hint(args):
                 archive = image.loadable()
-            args["image"] = self._send(args["image"], archive)
+            args["image"] = dict(args["image"], path=self._send(args, archive, "binary", 0), size=archive.stat().st_size)
         result = self._module(args, task_vars)
         if result.pop("needs", None):
             names = ", ".join("%s (for %s)" % (p["name"], p["provides"]) for p in args.get("packages") or ())
@@ -110,7 +112,7 @@ class ActionModule(ActionBase):
         desired = spec.from_options(options)
         script = shell_inspection.script(desired, [package["provides"] for package in options["packages"]])
         try:
-            inspection = output.output_of(self._low_level_execute_command(output.framed(script), executable="/bin/sh"))
+            inspection = self._shell(script)
         except AnsibleConnectionFailure:
             raise
         except (AnsibleError, output.NoOutput):
@@ -149,15 +151,40 @@ class ActionModule(ActionBase):
         with _errors_with_hint(args):
             local = source.local()
             archive = compress_once(local, source.sha256()) if is_compressing(self._connection) else None
-        return self._send(args["binary"], local, archive)
+        size = local.stat().st_size
+        return dict(args["binary"], path=self._send(args, archive or local, "binary.gz" if archive else "binary", size), size=size)
 
-    def _send(self, option: Dict[str, Any], local: pathlib.Path, compressed: Optional[pathlib.Path] = None) -> Dict[str, Any]:
-        shell = self._connection._shell
-        folder = shell.tmpdir or self._make_tmp_path()
-        remote = shell.join_path(folder, "binary.gz" if compressed else "binary")
-        self._transfer_file(str(compressed or local), remote)
+    def _has_ample_space(self, args: Dict[str, Any], size: int) -> bool:
+        upload = self._upload(args)
+        try:
+            return size > 0 and upload.folder(self._shell(upload.measure_script()), size, size) == upload.temporary
+        except Refused:
+            return False
+
+    def _send(self, args: Dict[str, Any], local: pathlib.Path, name: str, installed_size: int) -> str:
+        """Send a file after a check of the free space, and return its path on the host."""
+        upload = self._upload(args)
+        folder = upload.folder(self._shell(upload.measure_script()), local.stat().st_size, installed_size)
+        if folder == upload.fallback:
+            self._cleanup.callback(self._shell, upload.remove_script())
+            self._shell(upload.create_script())
+        remote = self._connection._shell.join_path(folder, name)
+        try:
+            self._transfer_file(str(local), remote)
+        except AnsibleConnectionFailure:
+            raise
+        except AnsibleError as error:
+            remedy = "Set ansible_remote_tmp to a directory with enough space that the ssh user can write."
+            raise Refused("The upload to %s failed. %s %s" % (folder, remedy, error)) from None
         self._fixup_perms2((folder, remote))
-        return dict(option, path=remote, size=local.stat().st_size)
+        return str(remote)
+
+    def _upload(self, args: Dict[str, Any]) -> Upload:
+        options = ArgumentSpecValidator(service_options.argument_spec()).validate(plain(args)).validated_parameters
+        return Upload(self._connection._shell.tmpdir or self._make_tmp_path(), spec.root_of(options), options["space"])
+
+    def _shell(self, script: str) -> str:
+        return str(output.output_of(self._low_level_execute_command(output.framed(script), executable="/bin/sh")))
 
     def _install_missing(self, packages: Any, task_vars: Dict[str, Any]) -> List[str]:
         """Install the missing packages one by one, because the first may also provide the path of the next."""

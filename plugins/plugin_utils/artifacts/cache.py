@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The controller's cache of downloads and digests, in the operator's ~/.cache.
+"""The controller's cache of downloads and digests.
 
 Each host has its own worker process on the controller. A lock ensures that each file is downloaded and hashed only once.
 """
@@ -16,10 +16,13 @@ import pathlib
 import stat
 from typing import IO, Callable, ContextManager, Mapping, NamedTuple, Optional
 
+from ansible import constants
 from ansible_collections.horaedb.cluster.plugins.module_utils.common import file_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, unnamed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+
+_NAME = "horaedb.cluster"
 
 
 class Unavailable(Refused):
@@ -37,8 +40,22 @@ class Resolved(NamedTuple):
 
 
 def cache_dir(environ: Mapping[str, str]) -> pathlib.Path:
-    home = environ.get("XDG_CACHE_HOME") or os.path.join(os.path.expanduser("~"), ".cache")
-    return pathlib.Path(home) / "horaedb.cluster"
+    """Return the cache's folder. In a container, as in AWX, the home may be read-only or missing. Ansible deletes the last choice after the run."""
+    if environ.get("XDG_CACHE_HOME"):
+        return pathlib.Path(environ["XDG_CACHE_HOME"], _NAME)
+    folders = (pathlib.Path(os.path.expanduser(parent), _NAME) for parent in ("~/.cache", constants.ANSIBLE_HOME))
+    return next(filter(_is_writable, folders), pathlib.Path(constants.DEFAULT_LOCAL_TMP, _NAME))
+
+
+def _is_writable(folder: pathlib.Path) -> bool:
+    existing = next(path for path in (folder, *folder.parents) if os.path.exists(path))
+    return existing.is_dir() and os.access(existing, os.W_OK | os.X_OK)
+
+
+def cached_size(cache: pathlib.Path, sha256: str) -> int:
+    """Return the size of the cached file with this digest, or 0 if it hasn't been fetched."""
+    path = cache / "artifacts" / sha256
+    return path.stat().st_size if path.exists() else 0
 
 
 def cached_file(cache: pathlib.Path, sha256: str) -> Optional[pathlib.Path]:

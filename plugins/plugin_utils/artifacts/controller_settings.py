@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import pathlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -31,6 +32,10 @@ DOWNLOAD_VARIABLES = {
     "horaedb_cluster_registry_tls_verify": True,
     "horaedb_cluster_image_architecture": "amd64",
 }
+
+
+class UnusableCache(Refused):
+    """The controller's cache can't be written."""
 
 
 def _open_url(*args: Any, **options: Any) -> Any:
@@ -71,7 +76,10 @@ def os_errors_as_refused() -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise Refused("%s on the controller: %s." % (error.filename or cache_dir(os.environ), error.strerror or error)) from error
+        cache = cache_dir(os.environ)
+        path = pathlib.Path(error.filename or cache)
+        kind = UnusableCache if path.is_relative_to(cache) or cache.is_relative_to(path) else Refused
+        raise kind("%s on the controller: %s." % (path, error.strerror or error)) from error
 
 
 def hosts_by_binary(reader: Variables, role: str, hosts: Sequence[str]) -> dict[str, list[str]]:

@@ -24,6 +24,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache im
     Unavailable,
     cache_dir,
     cached_file,
+    cached_size,
     digest_of,
     keep,
     locked,
@@ -40,12 +41,11 @@ T = TypeVar("T")
 
 
 class Artifact(Protocol):
-    """A source of a program. `sha256` is fast if the digest is known. `size` is 0 if unknown. `local` returns a file with that digest."""
+    """A source of a program. `sha256` is fast if the digest is known. `size` is 0 before a download. `local` returns a file with that digest."""
 
     def sha256(self) -> str: ...
 
-    def size(self) -> int:
-        return 0
+    def size(self) -> int: ...
 
     def local(self) -> pathlib.Path: ...
 
@@ -128,6 +128,7 @@ class LocalFile(Artifact):
         return actual
 
     def size(self) -> int:
+        self.sha256()
         return self.path.stat().st_size
 
     def local(self) -> pathlib.Path:
@@ -146,6 +147,9 @@ class Download(Artifact):
 
     def sha256(self) -> str:
         return self.expected
+
+    def size(self) -> int:
+        return cached_size(self.cache, self.expected)
 
     def local(self) -> pathlib.Path:
         with locked(self.cache / "artifacts" / self.expected):
@@ -170,6 +174,9 @@ class UncheckedDownload(Artifact):
 
     def sha256(self) -> str:
         return self._resolve().digest
+
+    def size(self) -> int:
+        return cached_size(self.cache, self.sha256())
 
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()
@@ -198,6 +205,9 @@ class Mirrors(Artifact):
 
     def sha256(self) -> str:
         return self._first(lambda source: source.sha256())
+
+    def size(self) -> int:
+        return self._first(lambda source: source.size())
 
     def local(self) -> pathlib.Path:
         sha256 = self.sha256()

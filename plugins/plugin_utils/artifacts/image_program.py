@@ -42,7 +42,7 @@ class ImageProgram:
         return digest_file.read_text(encoding="ascii") if digest_file.exists() else self.local().name
 
     def size(self) -> int:
-        return 0
+        return cache.cached_size(self.cache, self.sha256())
 
     def local(self) -> pathlib.Path:
         return self._checked(self._program())

@@ -21,6 +21,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.containe
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import (
     DOWNLOAD_VARIABLES,
     FindNeedle,
+    UnusableCache,
     download_settings_of,
     hosts_by_binary,
     on_controller,
@@ -39,8 +40,14 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_sta
 
 @rule("artifact.binary")
 def refused_binary(role: str, hosts: Sequence[str], refused: Refused, uses_checksum: bool = False) -> Faults:
-    action = "This controller has no copy of the program. Run again when the source is available, or correct" if isinstance(refused, Unavailable) else "Correct"
-    yield hosts, str(refused), "%s %s_binary%s." % (action, role, " or %s_checksum" % role if uses_checksum else "")
+    variables = "%s_binary%s" % (role, " or %s_checksum" % role if uses_checksum else "")
+    if isinstance(refused, UnusableCache):
+        remedy = "Set the environment variable XDG_CACHE_HOME to a writable directory with enough space."
+    elif isinstance(refused, Unavailable):
+        remedy = "This controller has no copy of the program. Run again when the source is available, or correct %s." % variables
+    else:
+        remedy = "Correct %s." % variables
+    yield hosts, str(refused), remedy
 
 
 @rule("artifact.source", WARNING)

@@ -69,6 +69,15 @@ def test_an_invalid_image_or_container_engine_is_refused(play: Play) -> None:
     run.refused(("[artifact.binary] d2: ", "'lxc'", "docker, podman"))
 
 
+def test_an_unusable_cache_is_not_blamed_on_the_program(play: Play, monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    (tmp_path / "file").touch()
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "file"))
+    groups = {"horaemeta": hosts(11, "m1", horaemeta_binary="/usr/bin/python3"), "horaedb": hosts(21, "d1", horaedb_binary="/usr/bin/python3")}
+    run = play(groups, [{"hosts": "all", "tasks": [topology_check_task(deploy=True, live=False)]}])
+    run.refused(("[artifact.binary] m1", "XDG_CACHE_HOME"))
+    assert "Correct horaemeta_binary" not in run.text
+
+
 def test_a_failing_mirror_is_reported_and_does_not_fail_the_run(play: Play, monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     groups = {

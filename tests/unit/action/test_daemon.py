@@ -14,12 +14,14 @@ from types import SimpleNamespace
 from typing import Any, Dict, List
 
 import pytest
+from ansible.errors import AnsibleError
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.horaedb.cluster.plugins.action.daemon import ActionModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service_run
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.modules import daemon
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import compression
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.upload import Upload
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 
 from tests.support.oci import docker_archive
@@ -56,8 +58,12 @@ class FakeTask:
 class FakeHostAction(ActionModule):
     """The action plugin with a fake host that returns `module_results` in order."""
 
+    inspection = ""
+    # Device, free blocks and block size of Ansible's temporary folder and of the install directory.
+    free_space = "1 1000000 4096\n1 1000000 4096"
+
     def __init__(self, args: Dict[str, Any], module_results: List[Dict[str, Any]], packages: Any = None) -> None:
-        self._task = FakeTask(args)
+        self._task = FakeTask({"root": "/opt/tiny", **args})
         self._connection = FakeConnection()
         self._play_context = self._loader = None
         self._templar = SimpleNamespace(template=lambda value: value)
@@ -73,7 +79,7 @@ class FakeHostAction(ActionModule):
 
     def _low_level_execute_command(self, command: str, **_options: Any) -> Dict[str, Any]:
         self.commands.append(command)
-        return {"stdout": "output without markers"}
+        return {"stdout": "%s\n%s\n%s\n" % (output.BEGIN, self.free_space if "dirname" in command else self.inspection, output.END)}
 
     def _execute_module(self, module_args: Dict[str, Any], task_vars: Dict[str, Any], **_options: Any) -> Dict[str, Any]:
         self.executed.append(dict(module_args))
@@ -165,17 +171,71 @@ def test_a_binary_of_several_parts_is_compressed_once(monkeypatch, program, tmp_
     assert gzip.decompress(archive.read_bytes()) == b"program"
 
 
-@pytest.mark.parametrize(("check_mode", "free_space", "is_sent"), [(False, 22, True), (False, 21, False), (True, 22, False)])
-def test_a_new_host_with_enough_space_gets_the_program_in_advance(monkeypatch, program, check_mode, free_space, is_sent):
-    """This saves a second module execution per host in a first deployment. It must not fill the disk or happen in check mode."""
-    options = {"name": "tiny", "root": "/opt/tiny", "user": "t", "group": "t", "unit": "Environment=HORAE_GENERATION=@generation@\n"}
-    action = FakeHostAction({**options, "binary": {"name": "tinyd", "src": str(program)}}, [UNCHANGED])
-    monkeypatch.setattr(action._task, "check_mode", check_mode)
-    printed = "%s\nroom %d 1\nover\n%s\n" % (output.BEGIN, free_space, output.END)
-    monkeypatch.setattr(action, "_low_level_execute_command", lambda *_args, **_options: {"stdout": printed})
+def new_host(program: pathlib.Path, free_space: str, module_results: List[Dict[str, Any]]) -> FakeHostAction:
+    """Return the action for a new host. The program has 7 bytes, and 10 bytes must stay free."""
+    options = {"name": "tiny", "user": "t", "group": "t", "unit": "Environment=HORAE_GENERATION=@generation@\n", "space": 10}
+    action = FakeHostAction({**options, "binary": {"name": "tinyd", "src": str(program)}}, module_results)
+    action.inspection, action.free_space = "room 100 1\nover", free_space
+    return action
+
+
+@pytest.mark.parametrize(
+    ("check_mode", "free_space", "is_sent"),
+    [
+        (False, "1 24 1\n1 24 1", True),
+        (False, "1 17 1\n2 17 1", True),
+        (False, "1 23 1\n1 23 1", False),
+        (False, "1 16 1\n2 99 1", False),
+        (False, "1 99 1\n2 16 1", False),
+        (True, "1 24 1\n1 24 1", False),
+    ],
+)
+def test_a_new_host_with_enough_space_gets_the_program_in_advance(program, check_mode, free_space, is_sent):
+    """This saves a second module execution per host in a first deployment. It must not fill a disk or happen in check mode."""
+    action = new_host(program, free_space, [UNCHANGED])
+    action._task.check_mode = check_mode
     assert not action.run(task_vars={}).get("failed")
     assert len(action.executed) == 1
     assert action.transfers == (["%s -> /tmp/ansible/binary" % program] if is_sent else [])
+
+
+@pytest.mark.parametrize("result", [UNCHANGED, dict(UNCHANGED, failed=True)])
+def test_a_program_bypasses_a_small_home(program, result):
+    action = new_host(program, "1 16 1\n2 24 1", [NEEDS_BINARY, result])
+    action.run(task_vars={})
+    assert action.transfers == ["%s -> /opt/tiny/.upload/binary" % program]
+    assert action.executed[1]["binary"]["path"] == "/opt/tiny/.upload/binary"
+    assert action.commands[-1] == output.framed("rm -rf /opt/tiny/.upload")
+
+
+@pytest.mark.parametrize("free_space", ["1 16 1\n2 23 1", "1 23 1\n1 23 1"])
+def test_a_program_without_space_for_its_upload_is_not_sent(program, free_space):
+    action = new_host(program, free_space, [NEEDS_BINARY])
+    result = action.run(task_vars={})
+    assert result["failed"] and result["msg"].startswith("/opt/tiny has 0.0 MiB free") and action.transfers == []
+
+
+def test_a_failed_upload_names_the_variable_for_another_folder(monkeypatch, program):
+    def fail(*_paths):
+        raise AnsibleError("Disk quota exceeded")
+
+    action = new_host(program, FakeHostAction.free_space, [])
+    monkeypatch.setattr(action, "_transfer_file", fail)
+    assert "Set ansible_remote_tmp" in action.run(task_vars={})["msg"]
+
+
+def test_the_upload_scripts_run_in_a_shell(tmp_path):
+    def shell(script):
+        return subprocess.run(["/bin/sh", "-c", script], capture_output=True, text=True, check=True).stdout
+
+    upload = Upload(str(tmp_path), str(tmp_path / "o p t" / "tiny"), 1)
+    assert upload.folder(shell(upload.measure_script()), 1, 1) == str(tmp_path)
+    folder = pathlib.Path(upload.fallback)
+    (folder / "from a killed run").mkdir(parents=True)
+    shell(upload.create_script())
+    assert list(folder.iterdir()) == [] and [path.stat().st_mode & 0o777 for path in (folder, folder.parent)] == [0o700, 0o751]
+    shell(upload.remove_script())
+    assert not folder.exists()
 
 
 PINNED_IMAGE = "registry.example.com/tiny@sha256:" + "a" * 64

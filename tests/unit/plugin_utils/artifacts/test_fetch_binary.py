@@ -135,6 +135,15 @@ def test_each_failure_is_reported_if_no_mirror_has_the_file(tmp_path: pathlib.Pa
         mirrors(tmp_path, server + "/missing", closed_url).local()
 
 
+def test_every_source_has_a_size_after_its_download(tmp_path: pathlib.Path, server: str) -> None:
+    """Otherwise the hosts' checks of free space pass."""
+    url, cache = server + "/program", tmp_path / "c"
+    assert Download(url, SHA256, cache, open_url).size() == 0 and Handler.requested_paths == []
+    unchecked, download = UncheckedDownload(url, "one", cache, open_url), Download(url, SHA256, cache, open_url)
+    sources = (unchecked, download, Mirrors([LocalFile(tmp_path / "gone", None, cache), download]))
+    assert [source.size() for source in sources] == [len(CONTENT)] * 3
+
+
 def test_mirrors_without_a_checksum_have_to_agree(tmp_path: pathlib.Path) -> None:
     """Otherwise two hosts could get different programs from different mirrors."""
     for name, content in (("a", CONTENT), ("b", b"another")):
@@ -200,6 +209,21 @@ def test_a_missing_file_a_directory_and_a_wrong_checksum_are_refused(tmp_path: p
 
 def test_credentials_in_an_address_are_not_shown() -> None:
     assert redact_url("https://me:canary@example.com:8443/a?token=canary") == "https://example.com:8443/a"
+
+
+@pytest.mark.parametrize(("read_only", "expected"), [((), "home/.cache"), (("home",), "ansible"), (("home", "ansible"), "run")])
+@pytest.mark.parametrize("home", ["home", "home/missing"])
+def test_the_cache_is_in_the_first_writable_directory(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path, read_only: tuple[str, ...], expected: str, home: str
+) -> None:
+    for name in ("home", "ansible"):
+        (tmp_path / name).mkdir()
+    monkeypatch.setenv("HOME", str(tmp_path / home))
+    monkeypatch.setattr("ansible.constants.ANSIBLE_HOME", str(tmp_path / "ansible"))
+    monkeypatch.setattr("ansible.constants.DEFAULT_LOCAL_TMP", str(tmp_path / "run"))
+    # Permissions don't apply to root.
+    monkeypatch.setattr("os.access", lambda path, _mode: path.name not in read_only)
+    assert cache_dir({}) == tmp_path / expected.replace("home", home) / "horaedb.cluster"
 
 
 def test_the_cache_directory_follows_xdg_cache_home() -> None:

@@ -99,7 +99,7 @@ def test_a_tag_is_resolved_and_pulled_once_per_run(client: FakeSkopeo, cache: pa
     for _host in range(3):
         source = image(client, cache)
         assert source.sha256() == SHA256
-        assert source.local().read_bytes() == CONTENT
+        assert source.local().read_bytes() == CONTENT and source.size() == len(CONTENT)
     assert client.subcommands() == ["inspect", "copy"]
     assert client.calls[1][-2] == "docker://registry.example.com:5000/db@" + digest, "the pull uses the inspected digest"
     [remark] = source.remarks()
