@@ -81,7 +81,7 @@ class ActionModule(ActionBase):
         if unchanged_result is not None:
             return unchanged_result
         # A new host always needs the program, so send it now. If space is short, let the module check the host first.
-        if source and not self._task.check_mode and shell_inspection.room_on_a_new_host(inspection) and self._has_ample_space(args, source.size()):
+        if source and not self._task.check_mode and shell_inspection.room_on_a_new_host(inspection) and self._has_ample_space(args, source):
             args["binary"] = self._send_program(args, source)
         result = self._module(args, task_vars)
         needs = result.pop("needs", None)
@@ -154,10 +154,12 @@ class ActionModule(ActionBase):
         size = local.stat().st_size
         return dict(args["binary"], path=self._send(args, archive or local, "binary.gz" if archive else "binary", size), size=size)
 
-    def _has_ample_space(self, args: Dict[str, Any], size: int) -> bool:
+    def _has_ample_space(self, args: Dict[str, Any], source: Artifact) -> bool:
+        with _errors_with_hint(args):
+            size = source.local().stat().st_size
         upload = self._upload(args)
         try:
-            return size > 0 and upload.folder(self._shell(upload.measure_script()), size, size) == upload.temporary
+            return upload.folder(self._shell(upload.measure_script()), size, size) == upload.temporary
         except Refused:
             return False
 

@@ -274,6 +274,17 @@ def test_a_full_disk_fails_the_run_and_leaves_no_partial_generation(tiny: Daemon
     assert tiny.run()["changed"] is False
 
 
+def test_a_program_larger_than_the_home_of_the_ssh_user_is_installed(tiny: Daemon, tmp_path: pathlib.Path) -> None:
+    big = tmp_path / "tinyd"
+    big.write_text((HERE / "tinyd").read_text() + "#" * (2 << 20))
+    tiny.host.shell("mount -t tmpfs -o size=1m,uid=ops home /home/ops")
+    try:
+        assert tiny.run(binary={"name": "tinyd", "src": str(big)}, variables={"ansible_user": "ops", "ansible_become": True})["started"]
+    finally:
+        tiny.host.shell("umount --lazy /home/ops")
+    assert ".upload" not in tiny.host.shell("ls -A %s" % tiny.root)
+
+
 def test_a_port_in_use_is_reported_with_its_process(tiny: Daemon) -> None:
     tiny.host.shell("systemd-run --quiet --unit=taker-%s python3 -m http.server %d" % (tiny.name, tiny.port))
     wait_until(lambda: tiny.host.shell("ss -Hltn sport = :%d" % tiny.port) != "")

@@ -18,6 +18,7 @@ from typing import IO
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts import cache
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.cache import Resolved
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_layers import Files, Folder, archive_files, layers_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_reference import ImageReference
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.image_tree import extract
@@ -78,7 +79,7 @@ class ImageProgram:
             return cache.digest_of(pathlib.Path(self.reference.name), self.cache)
         return self.reference.digest or self._resolve_tag().digest
 
-    def _resolve_tag(self) -> cache.Resolved:
+    def _resolve_tag(self) -> Resolved:
         def pull() -> str:
             # A digest only replaces the last one after its pull, which may hit a rate limit.
             digest = self.client.digest(self.reference)
