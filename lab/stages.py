@@ -42,6 +42,7 @@ TYPED = [
         f"plugins/plugin_utils/artifacts/{name}.py"
         for name in ("cache", "fetch_binary", "image_reference", "image_layers", "image_tree", "image_program", "program", "skopeo", "container_image")
     ),
+    "plugins/plugin_utils/artifacts/upload.py",
     *(f"plugins/plugin_utils/inventory/{name}.py" for name in ("access", "cluster_model", "paths", "users")),
     *(f"plugins/plugin_utils/preflight/{name}.py" for name in ("access_needs", "access_rules", "certificates")),
     "plugins/plugin_utils/operation",

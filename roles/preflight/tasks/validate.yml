@@ -3,7 +3,8 @@
 - name: Validate the inventory
   horaedb.cluster.topology_check:
     live: false
-    deploy: true
+    deploy: "{{ not preflight_only_stops }}"
+    variables: true
     brief: "{{ __preflight_brief | default(preflight_take_lock) }}"
     repair: "{{ preflight_repair }}"
   run_once: true
@@ -20,7 +21,8 @@
 - name: Validate the inventory against its hosts
   horaedb.cluster.topology_check:
     live: false
-    deploy: true
+    deploy: "{{ not preflight_only_stops }}"
+    variables: true
     brief: "{{ __preflight_brief | default(preflight_take_lock) }}"
     states: "{{ lookup('horaedb.cluster.run', 'by_host', 'preflight_host', 'state') }}"
     repair: "{{ preflight_repair }}"
