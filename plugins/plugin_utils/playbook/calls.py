@@ -48,6 +48,15 @@ class Call:
         pattern = Templar(loader=manager._loader, variables=manager.get_vars(play=self.play)).template(self.play.hosts)
         return [host.name for host in manager._inventory.get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)]
 
+    def find_program(self, source: Any) -> Any:
+        """Return the absolute path of a program beside the playbook or in a wrapper role, because imported playbooks don't search there."""
+        if isinstance(source, list):
+            return [self.find_program(mirror) for mirror in source]
+        if not isinstance(source, str) or os.path.exists(os.path.expanduser(source)):
+            return source
+        paths = (os.path.join(folder, files, source) for folder in (*self.task.get_search_path(), self.folder) for files in ("files", ""))
+        return next(filter(os.path.isfile, paths), source)
+
     def is_enabled(self, templar: Any) -> bool:
         """Evaluate `when` of the role and of everything around it. Raises AnsibleError."""
         conditions, parent = [], self.task

@@ -22,14 +22,16 @@ DAEMON_ROLES = {"horaemeta": MEMBER_ROLES, "horaedb": NODE_ROLES}
 GROUP_NAMES = ("horaemeta_group", "horaedb_group")
 # The inputs that remain in effect on a host after the run.
 LASTING_INPUTS = {"horaemeta": [name for name in access.DEFAULTS if name.startswith("horaedb_cluster_")], "horaedb": list(access.DEFAULTS)}
-_UNSET = object()
+_PROGRAMS = {"horaemeta_binary": "horaemeta", "horaedb_binary": "horaedb"}
+# A text, because Ansible only accepts plain data as a variable.
+_UNSET = "horaedb.cluster: not set"
 
 
 @functools.cache
 def owners() -> dict[str, str]:
     """Return the role of each option. Every role reads the names of the groups."""
     options = {name: role for role in (*MEMBER_ROLES, *NODE_ROLES) for name in defaults(role) if name not in GROUP_NAMES}
-    return {**options, "horaemeta_binary": "horaemeta", "horaedb_binary": "horaedb"}
+    return {**options, **_PROGRAMS}
 
 
 def options_of(daemons: Collection[str]) -> list[str]:
@@ -82,12 +84,13 @@ class HostValues:
         """Return the values that the playbook or -e sets for a call, and the names whose expressions fail now."""
         variables = self.variables(call)
         values, failing = self._evaluate(variables, [name for name in self._names if name in variables])
+        values.update({name: call.find_program(values[name]) for name in _PROGRAMS if name in values})
         explicit = self._explicit_names(call.variables(self._manager, self._probe)) - self.in_host_vars | self.extra
         base = self.with_defaults()
         return {name: value for name, value in values.items() if name in explicit or value != base.get(name, _UNSET)}, failing
 
     def _explicit_names(self, probed: Mapping[str, Any]) -> set[str]:
-        return {name for name in self._names if probed[name] is not _UNSET}
+        return {name for name in self._names if not isinstance(probed[name], str) or probed[name] != _UNSET}
 
     def _evaluate(self, variables: Mapping[str, Any], names: Collection[str]) -> tuple[dict[str, Any], list[str]]:
         templar, values, failing = self.templar(variables), {}, []

@@ -185,6 +185,17 @@ def test_imported_steps_get_the_variables_and_keywords_of_the_play(site):
     assert "port 5555 True su ops" in run.text, run.text
 
 
+def test_an_imported_playbook_gets_the_program_and_the_password_of_a_wrapper_role(site):
+    site.write("roles/wrapper/files/server", "")
+    (site.folder / "roles/wrapper/files/server").write_text("#!/bin/sh\n")
+    site.write("roles/wrapper/meta/main.yml", {"dependencies": [role("horaedb", horaedb_binary="server")]})
+    (site.folder / "users.yml").write_text("horaedb_users: {app: !unsafe 'a{{b'}")
+    run = site.run([*plays(nodes={"roles": ["wrapper"], "vars_files": ["users.yml"]}), {"ansible.builtin.import_playbook": "horaedb.cluster.plan"}])
+    assert run.code == 0, run.text
+    assert run.results[NODE]["binary"]["src"].endswith("/roles/wrapper/files/server")
+    assert run.results[NODE]["configs"][1]["content"] == "app,a{{b\n"
+
+
 def test_a_firewall_without_its_role_gets_a_warning(site):
     run = site.run(plays(nodes={"vars": VALUES})[1:])
     assert run.code == 0 and "[playbook.role] d1: horaedb_cluster_firewall" in run.text, run.text
