@@ -164,6 +164,4 @@ def variables(bin_folder: Path) -> Mapping[str, str]:
         # uv installs no bytecode, and compiling at each start doubles Ansible's start time. The cache folder keeps bytecode out of the checkout.
         "PYTHONDONTWRITEBYTECODE": "",
         "PYTHONPYCACHEPREFIX": str(CACHE / "code"),
-        # With a recent cryptography package, ansible-core prints this three-line warning for each command.
-        "PYTHONWARNINGS": os.environ.get("PYTHONWARNINGS", "ignore:DSA is deprecated"),
     }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pathlib
 import re
+import subprocess
 import sys
 import time
 import types
@@ -101,6 +102,17 @@ def test_each_core_runs_from_its_own_environment(monkeypatch: pytest.MonkeyPatch
     [core_context] = cores.contexts(Context(tmp_path / "bin", {"PATH": f"{tmp_path}/bin:/usr/bin"}, tmp_path, time.monotonic() + 9))
     assert core_context.bin_folder == pathlib.Path(str(venv)) / "bin"
     assert core_context.variables["PATH"] == f"{core_context.bin_folder}:/usr/bin"
+
+
+def test_the_tests_run_with_versions_that_operators_get() -> None:
+    pins = dict(re.findall(r"^([\w-]+)==(.+)$", (ROOT / "requirements-test.txt").read_text(), re.MULTILINE))
+    requirements = [Requirement(line) for line in cores.REQUIREMENTS.read_text().splitlines() if not line.startswith("#")]
+    assert [str(requirement) for requirement in requirements if not requirement.specifier.contains(pins[requirement.name])] == []
+
+
+def test_ansible_starts_without_a_warning() -> None:
+    command = [sys.executable, "-m", "ansible.cli.playbook", "--version"]
+    assert subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True).stderr == ""
 
 
 def test_the_tested_core_releases_are_exactly_the_allowed_ones() -> None:
