@@ -11,9 +11,7 @@
       - name: "{{ meta_proxy_package }}"
         provides: "{{ meta_proxy_executable | normpath }}"
         unused_service: haproxy.service
-    configs:
-      - name: haproxy.cfg
-        content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
+    configs: "{{ __meta_proxy_configs if __meta_proxy_names else __meta_proxy_configs[:1] }}"
     checks:
       - ["{{ meta_proxy_executable | normpath }}", -c, -f, "@dir@/haproxy.cfg"]
     unit: "{{ __meta_proxy_parts.unit | horaedb.cluster.service_unit }}"
@@ -26,12 +24,19 @@
   register: meta_proxy_result
   when: __meta_proxy_state == 'absent' or lookup('horaedb.cluster.run', 'has_proxies')
   vars:
+    __meta_proxy_configs:
+      - name: haproxy.cfg
+        content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
+      - name: follow_names.sh
+        content: "{{ lookup('ansible.builtin.template', 'follow_names.sh.j2') }}"
     __meta_proxy_parts:
       unit:
         description: haproxy in front of HoraeMeta
         user: "{{ meta_proxy_user }}"
         group: "{{ meta_proxy_user }}"
-        command: "{{ meta_proxy_executable | normpath }} -db -f @dir@/haproxy.cfg"
+        command: "{{ '/bin/sh @dir@/follow_names.sh ' if __meta_proxy_names else '' }}{{ meta_proxy_executable | normpath }} -db -f @dir@/haproxy.cfg"
+        # haproxy's master process exits with this status after SIGTERM.
+        success_exit_status: "{{ [143] if __meta_proxy_names else [] }}"
         log: *log
         limit_nofile: "{{ meta_proxy_limit_nofile | int }}"
         private_users: "{{ meta_proxy_private_users | bool }}"
