@@ -50,6 +50,6 @@ class Network:
 
     def rules(self, host: str) -> str:
         """Return all loaded rules and the files from which they are loaded at boot."""
-        files = "/etc/horaedb-firewall /etc/ufw /etc/firewalld /etc/systemd/system/horaedb-firewall.service"
+        files = "/etc/horaedb-firewall /etc/ufw /etc/firewalld /etc/systemd/system/horaedb-firewall.service /etc/systemd/system/nftables.service.d"
         # ufw and firewalld keep backups of their files.
         return str(self._machines.on(host).run("nft list ruleset; iptables-save; grep -r --exclude='*.old' --exclude='*.rules.*' '' %s" % files).stdout)

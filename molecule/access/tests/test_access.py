@@ -15,7 +15,7 @@ import pytest
 from network import FIREWALLD, LOGIN, MEMBER_PORTS, SSH, UFW, Network
 
 from tests.support import canary, certificate, programs, services
-from tests.support.cluster import Cluster, until
+from tests.support.cluster import Cluster
 from tests.support.load import Load
 from tests.support.machines import Machines
 from tests.support.operator import Operator
@@ -104,7 +104,7 @@ def test_a_password_changes_with_an_upgrade(operator: Operator, cluster: Cluster
 
 
 def test_the_firewall_rules_survive_a_reboot(operator: Operator, cluster: Cluster, machines: Machines, network: Network) -> None:
-    """The rules are loaded at boot and survive a reload of nftables.service."""
+    """The rules are loaded at boot and survive a reload and a stop of nftables.service."""
     operator.done("stop")
     machines.on("meta1").check_output("systemctl enable nftables")
     for host in HOSTS:
@@ -113,8 +113,8 @@ def test_the_firewall_rules_survive_a_reboot(operator: Operator, cluster: Cluste
         machines.power_on(host)
     operator.done("start")
     cluster.assert_whole()
-    machines.on("meta1").check_output("systemctl reload nftables")
-    until(lambda: None if "horaedb_cluster" in machines.on("meta1").check_output("nft list tables") else "meta1 has no table", 10)
+    for action in ("reload", "restart", "stop"):
+        assert "horaedb_cluster" in machines.on("meta1").check_output("systemctl %s nftables && nft list tables", action)
     assert_only_permitted_sources_connect(network)
 
 

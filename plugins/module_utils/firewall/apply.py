@@ -48,7 +48,6 @@ def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
         return {"has_former_rules": False, "opens": False}
     new_rules = wanted_rules(options, last_run.ruleset)
     ruleset = new_rules.including(last_run.ruleset) if options["state"] == "extended" else new_rules
-    is_same = ruleset == last_run.ruleset
     table = nftables.listing(host)
     if options["table"] and not table:
         refuse_to_cut_connections(host, ruleset)
@@ -56,10 +55,10 @@ def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
     if "ufw" in firewalls:
         ufw.install(changes, ruleset)
     if "firewalld" in firewalls:
-        firewalld.install(changes, ruleset, is_same and "firewalld" in last_run.firewalls)
+        firewalld.install(changes, ruleset)
     has_opened_others = bool(changes.steps)
     if options["table"]:
-        nftables.install(changes, ruleset, is_same and bool(table) and table == last_run.listing)
+        nftables.install(changes, ruleset, ruleset == last_run.ruleset and bool(table) and table == last_run.listing)
     else:
         nftables.remove(changes)
     if changes.steps and options["table"] and not changes.check_mode:

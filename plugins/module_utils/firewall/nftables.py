@@ -18,14 +18,12 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.host impor
 
 SERVICE = "horaedb-firewall.service"
 UNIT_PATH = "/etc/systemd/system/" + SERVICE
+_LOAD = {"load": "%s -f %s" % (NFT, RULES)}
 UNIT = """\
 [Unit]
 Description=Firewall rules of HoraeDB
 Before=horaemeta.service horaedb.service horaedb-https.service
-# nftables.service deletes all tables when it starts or reloads.
 After=nftables.service
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
 
 [Service]
 Type=oneshot
@@ -34,8 +32,17 @@ ExecStart=%(load)s
 ExecReload=%(load)s
 
 [Install]
-WantedBy=multi-user.target nftables.service
-""" % {"load": "%s -f %s" % (NFT, RULES)}
+WantedBy=multi-user.target
+""" % _LOAD
+_DROP_INS = "/etc/systemd/system/nftables.service.d"
+DROP_IN_PATH = _DROP_INS + "/horaedb-firewall.conf"
+DROP_IN = """\
+# nftables.service deletes all tables when it starts, reloads or stops, which would open HoraeDB's ports.
+[Service]
+ExecStartPost=-%(load)s
+ExecReload=-%(load)s
+ExecStopPost=-%(load)s
+""" % _LOAD
 
 
 def script(ruleset: Ruleset) -> str:
@@ -65,7 +72,7 @@ def listing(host: Host) -> str:
 def install(changes: Changes, ruleset: Ruleset, is_loaded: bool) -> None:
     """is_loaded: the kernel has the table of the last run, and that run had the same rules."""
     has_new_rules = changes.write(RULES, script(ruleset))
-    has_new_unit = changes.write(UNIT_PATH, UNIT)
+    has_new_unit = any([changes.write(DROP_IN_PATH, DROP_IN), changes.write(UNIT_PATH, UNIT)])
     state = changes.host.run(["systemctl", "show", "--value", "--property=ActiveState,UnitFileState,NeedDaemonReload", SERVICE]).out.split()
     if has_new_unit or sorted(state) != ["active", "enabled", "no"]:
         # This also reloads systemd.
@@ -78,6 +85,8 @@ def install(changes: Changes, ruleset: Ruleset, is_loaded: bool) -> None:
 
 
 def remove(changes: Changes) -> None:
+    if changes.write(DROP_IN_PATH, None) and not changes.check_mode and not changes.host.names(_DROP_INS):
+        changes.host.remove(_DROP_INS)
     if changes.read(UNIT_PATH) is not None:
         changes.run("systemctl", "disable", "--quiet", "--now", SERVICE)
         changes.write(UNIT_PATH, None)

@@ -38,6 +38,15 @@ def is_active(host: Host) -> bool:
 def install(changes: Changes, ruleset: Ruleset) -> None:
     """Add the new rules before the former ones are deleted, so that no connection is blocked in between."""
     stored, desired = _stored_rules(changes), _desired_rules(ruleset)
+    if not _has_ipv6(changes):
+        # ufw can neither add nor delete these rules.
+        skipped = sorted({rule.source for rule in desired if ":" in rule.source})
+        stored, desired = ({rule for rule in rules if ":" not in rule.source} for rules in (stored, desired))
+        if skipped:
+            changes.warnings.append(
+                "ufw wasn't opened for %s, because its IPv6 support is off. Set IPV6=yes in /etc/default/ufw, or remove these addresses from horaedb_clients "
+                "and horaedb_cluster_administrators." % ", ".join(skipped)
+            )
     if stored != desired:
         changes.diff.append({"before_header": "ufw", "after_header": "ufw", "before": _commands(stored), "after": _commands(desired)})
         if not changes.check_mode:
@@ -55,6 +64,11 @@ def remove(changes: Changes) -> None:
         install(changes, Ruleset())
     else:
         changes.write(PROFILES, None)
+
+
+def _has_ipv6(changes: Changes) -> bool:
+    values = re.findall(r'^IPV6="?(\w+)', changes.read("/etc/default/ufw") or "", re.MULTILINE)
+    return bool(values) and values[-1].lower() == "yes" and changes.host.stat("/proc/sys/net/ipv6") is not None
 
 
 def _desired_rules(ruleset: Ruleset) -> Set[UfwRule]:

@@ -14,6 +14,8 @@
 - name: Add the new firewall rules
   horaedb.cluster.firewall: {state: extended}
   register: access_firewall
+  # firewalld drops new connections while it loads the first policy.
+  throttle: "{{ 1 if preflight_result.lives and 'firewalld' in preflight_host.state.access else 0 }}"
 
 - name: Test the connections of new hosts
   ansible.builtin.include_tasks: test_connections.yml

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import sys
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import apply, firewalld, places, ufw
+from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import apply, firewalld, nftables, places, ufw
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.changes import Changes, FirewallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.rules import Rule, Ruleset, text_of
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import CommandResult
@@ -19,7 +20,7 @@ ADDRESSES = {"meta1": ["192.0.2.11"], "db1": ["192.0.2.21"]}
 
 
 class Host(FakeHost):
-    """`table`: the rules in the kernel. `policy`: the policy that firewalld has loaded. `connections`: pairs of a remote address and a local port."""
+    """`table`: the rules in the kernel. `policy`: the rules that firewalld has loaded. `connections`: pairs of a remote address and a local port."""
 
     def __init__(self, base):
         super().__init__(base)
@@ -42,6 +43,8 @@ class Host(FakeHost):
             return CommandResult(0, self.table, "")
         if command.startswith("systemctl show"):
             return CommandResult(0, "active enabled no" if self.is_enabled else "inactive disabled no", "")
+        if command.endswith("--list-rich-rules"):
+            return CommandResult(101, "", "INVALID_POLICY") if self.policy is None else CommandResult(0, "\n".join(self.policy) + "\n", "")
         if "is-active" not in command:
             self.point()
         self.is_enabled = (self.is_enabled or "reenable" in command) and "disable" not in command
@@ -50,7 +53,11 @@ class Host(FakeHost):
         elif " delete table " in command:
             self.table = ""
         elif command == "firewall-cmd --reload":
-            self.policy = self.read(firewalld.POLICY)
+            stored = re.findall(r'family=(".*?").*address=(".*?").*port=(".*?")', self.read(firewalld.POLICY).decode())
+            self.policy = {'rule family=%s source address=%s port port=%s protocol="tcp" accept' % fields for fields in stored}
+        elif "-rich-rule=" in command:
+            rules = {argument.partition("=")[2] for argument in argv[2:]}
+            self.policy = self.policy | rules if "--add-" in command else self.policy - rules
         return CommandResult(0, "", "")
 
 
@@ -113,8 +120,52 @@ def test_other_firewalls_are_never_opened_to_all_sources_by_default(host):
     result = run(host, table=False)
     allowed = [step.rpartition("-")[0] for step in result["steps"] if " allow " in step]
     assert allowed == ["/usr/sbin/ufw allow from %s to any app horaedb-meta" % address for address in ("192.0.2.11", "192.0.2.21")]
-    assert host.policy.count(b"<accept/>") == 2 and b"clients" not in host.policy
+    assert len(host.policy) == 2 and "5440" not in str(host.policy)
     assert host.table == "" and "horaedb_clients" in result["warnings"][0]
+
+
+def test_firewalld_is_reloaded_only_for_a_new_policy(host):
+    """A reload drops new connections, so haproxy would mark all members as down."""
+    host.put("/usr/sbin/firewalld")
+    assert "firewall-cmd --reload" in run(host, table=False)["steps"]
+    changed = {"table": False, "rules": [{**META, "ports": [2389]}, {"name": "clients", "ports": [5440], "networks": ["2001:db8::/32"]}]}
+    planned = run(host, check_mode=True, **changed)
+    assert run(host, **changed) == planned
+    assert [step.split()[2].partition("=")[0] for step in planned["steps"] if step.startswith("firewall-cmd")] == ["--add-rich-rule", "--remove-rich-rule"]
+    loaded = host.policy
+    host.run(["firewall-cmd", "--reload"])
+    assert host.policy == loaded and len(loaded) == 3
+    assert run(host, **changed)["steps"] == []
+
+
+def test_the_firewalld_services_of_earlier_releases_are_replaced_without_a_reload(host):
+    for path in ("/usr/sbin/firewalld", firewalld.SERVICES + "/horaedb-cluster-meta.xml", firewalld.SERVICES + "/mine.xml"):
+        host.put(path)
+    host.policy = {'rule family="ipv4" source address="192.0.2.11" service name="horaedb-cluster-meta" accept'}
+    assert "firewall-cmd --reload" not in run(host)["steps"]
+    assert len(host.policy) == 2 and "service" not in str(host.policy) and host.names(firewalld.SERVICES) == ["mine.xml"]
+
+
+@pytest.mark.parametrize(("setting", "has_kernel_support", "is_opened"), [("yes", True, True), ('"YES"', True, True), ("no", True, False), ("yes", False, False)])
+def test_ufw_gets_ipv6_sources_only_if_it_supports_them(host, setting, has_kernel_support, is_opened):
+    host.put("/etc/default/ufw", "#IPV6=yes\nIPV6=%s\n" % setting)
+    host.put("/etc/ufw/user6.rules", "### tuple ### allow tcp 5440 ::/0 any 2001:db8::9 horaedb-clients-0000abcd - in\n")
+    if has_kernel_support:
+        host.put("/proc/sys/net/ipv6")
+    changes = Changes(host, False)
+    ufw.install(changes, Ruleset((Rule("clients", (5440,), networks=("192.0.2.7", "2001:db8::1")),)))
+    assert [address in str(changes.steps) for address in ("192.0.2.7", "2001:db8::1", "2001:db8::9")] == [True, is_opened, is_opened]
+    assert ("2001:db8::1" in str(changes.warnings)) != is_opened
+
+
+def test_nftables_service_loads_the_table_after_each_flush(host):
+    operator_file = nftables.DROP_IN_PATH.replace("horaedb-firewall", "mine")
+    host.put(operator_file)
+    run(host)
+    commands = re.findall(r"^(\w+)=-%s -f %s$" % (places.NFT, places.RULES), host.read(nftables.DROP_IN_PATH).decode(), re.MULTILINE)
+    assert commands == ["ExecStartPost", "ExecReload", "ExecStopPost"]
+    run(host, table=False)
+    assert host.stat(operator_file) and not host.stat(nftables.DROP_IN_PATH)
 
 
 def test_ufw_gets_the_new_rules_before_it_loses_the_old_ones(host):
@@ -145,7 +196,7 @@ def test_the_run_after_a_kill_loads_the_new_rules(tmp_path):
         except Killed:
             host.dead = False
             run(host, addresses=moved)
-        assert "192.0.2.29" in host.table and b"192.0.2.29" in host.policy
+        assert "192.0.2.29" in host.table and "192.0.2.29" in str(host.policy) and "192.0.2.21" not in str(host.policy)
         if host.points < host.kill_at:
             break
     assert 5 < point < 99
