@@ -10,6 +10,7 @@ import ipaddress
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, named, rule
@@ -19,9 +20,12 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access i
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import certificates
 
 # The variables that the rules read on every host, with their defaults. They also use the options of the host's roles.
-VARIABLES: Mapping[str, Any] = {**DEFAULTS, "ansible_port": None}
+VARIABLES: Mapping[str, Any] = {**DEFAULTS, "ansible_host": None, "ansible_port": None}
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 _NETWORK_OPTION = re.compile(r"(-p|-P|--publish|--net)")
+_EXPIRY_WARNING = timedelta(days=14)
+# A certificate that was just issued may come from a host whose clock is ahead.
+_CLOCK_TOLERANCE = timedelta(minutes=5)
 
 
 @dataclass(frozen=True)
@@ -36,6 +40,10 @@ class HostAccess:
     def access(self) -> Access:
         return Access.from_variables(self.values)
 
+    @property
+    def certificate(self) -> str:
+        return str(self.values["horaedb_tls_certificate"])
+
 
 def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> list[Finding]:
     """values: inventory host -> HostAccess.values."""
@@ -43,7 +51,9 @@ def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> lis
     for host in topology.hosts:
         rules = [wrong_source, ssh_port, container_network, balancer]
         if topology.node(host):
-            rules += [wrong_user, users_twice, plain_passwords, unused_clients, wrong_protocol, wrong_certificate, certificate_expires, tls_port]
+            rules += [wrong_user, users_twice, plain_passwords, protocol_without_login, unused_clients, wrong_protocol, wrong_certificate, tls_port]
+            # These rules import the slow library cryptography.
+            rules += [future_certificate, certificate_expires, certificate_name] if values[host]["horaedb_tls_certificate"] else []
         findings += [finding for check in rules for finding in check(HostAccess(topology, host, values[host]))]
     return findings
 
@@ -103,6 +113,17 @@ def plain_passwords(subject: HostAccess) -> Faults:
             "clients can send their passwords over plain HTTP.",
             "Set horaedb_tls_certificate, horaedb_tls_key and horaedb_cluster_firewall for HTTPS, or list http in horaedb_client_protocols to accept this.",
         )
+
+
+@rule("users.protocol", WARNING)
+def protocol_without_login(subject: HostAccess) -> Faults:
+    node = subject.topology.node(subject.host)
+    protocols = " and ".join(protocol for protocol in ("mysql", "postgresql") if protocol in (subject.access.protocols or ()))
+    if node and node.users_file and protocols:
+        effect = "Such clients can read and write this node's tables without a password"
+        effect += ", and get `Unauthenticated` for the tables of other nodes" if len(subject.topology.nodes) > 1 else ""
+        message = "there are users, but HoraeDB has no login for %s. %s." % (protocols, effect)
+        yield (subject.host,), message, "Switch the clients to HTTP or gRPC, and remove %s from horaedb_client_protocols." % protocols
 
 
 @rule("firewall.source")
@@ -185,9 +206,29 @@ def wrong_certificate(subject: HostAccess) -> Faults:
 @rule("tls.expiry", WARNING)
 def certificate_expires(subject: HostAccess) -> Faults:
     """A warning even after the expiry, because a refusal would also prevent repairs."""
-    end = certificates.near_end(str(subject.values["horaedb_tls_certificate"])) if subject.access.has_tls else ""
-    if end:
-        yield (subject.host,), "the certificate is valid only until %s." % end, "Renew horaedb_tls_certificate and run horaedb.cluster.site."
+    for description, _start, end in certificates.validity(subject.certificate):
+        if end - datetime.now(timezone.utc) < _EXPIRY_WARNING:
+            yield (subject.host,), "%s is valid only until %s." % (description, end.date()), "Renew horaedb_tls_certificate and run horaedb.cluster.site."
+
+
+@rule("tls.future")
+def future_certificate(subject: HostAccess) -> Faults:
+    for description, start, _end in certificates.validity(subject.certificate):
+        if start - datetime.now(timezone.utc) > _CLOCK_TOLERANCE:
+            message = "%s isn't valid before %s, so clients would refuse it." % (description, start.strftime("%Y-%m-%d %H:%M UTC"))
+            yield (subject.host,), message, "Keep the former horaedb_tls_certificate until then, or correct the controller's clock."
+
+
+@rule("tls.name", WARNING)
+def certificate_name(subject: HostAccess) -> Faults:
+    """A warning, because clients may use a name that isn't in the inventory, such as a load balancer's."""
+    node, names = subject.topology.node(subject.host), certificates.server_names(subject.certificate)
+    if node and names is not None:
+        addresses = (node.address, node.server_addr, subject.host, str(subject.values["ansible_host"] or subject.host))
+        if not any(certificates.covers(names, address) for address in addresses):
+            valid_for = "is only valid for " + ", ".join(names) if names else "has no subject alternative name"
+            message = "the certificate %s, so clients that connect to this host's name or address will refuse it." % valid_for
+            yield (subject.host,), message, "Add the name or address to horaedb_tls_certificate, unless all clients use a name that it contains."
 
 
 @rule("tls.port")

@@ -7,22 +7,25 @@
 from __future__ import annotations
 
 import functools
-from datetime import datetime, timedelta, timezone
+import re
+from collections.abc import Iterator, Sequence
+from datetime import datetime, timezone
+from typing import TYPE_CHECKING, Optional
 
-WARN_BEFORE = timedelta(days=14)
+if TYPE_CHECKING:
+    from cryptography import x509
 
 
 @functools.cache
 def problem(certificate: str, key: str) -> str:
     """Return the reason why haproxy can't use these PEM texts, or an empty text."""
-    from cryptography import x509
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
 
     try:
-        public_key = x509.load_pem_x509_certificate(certificate.encode()).public_key()
-    except (ValueError, UnsupportedAlgorithm):
-        return "horaedb_tls_certificate doesn't contain a certificate."
+        public_key = _chain(certificate)[0].public_key()
+    except (IndexError, ValueError, UnsupportedAlgorithm):
+        return "horaedb_tls_certificate doesn't contain a certificate, or contains a damaged one."
     try:
         private_key = serialization.load_pem_private_key(key.encode(), None)
     except TypeError:
@@ -35,14 +38,41 @@ def problem(certificate: str, key: str) -> str:
     return ""
 
 
-def near_end(certificate: str) -> str:
-    """Return the certificate's expiry date if it is near or past, else an empty text."""
+def validity(certificate: str) -> Iterator[tuple[str, datetime, datetime]]:
+    """Yield a description, the start and the end of each certificate in the chain."""
+    for position, parsed in enumerate(_chain(certificate), 1):
+        description = "certificate %d of the chain (%s)" % (position, parsed.subject.rfc4514_string()) if position > 1 else "the certificate"
+        # The first attributes exist since cryptography 42, which deprecates the others.
+        start = getattr(parsed, "not_valid_before_utc", None) or parsed.not_valid_before.replace(tzinfo=timezone.utc)
+        end = getattr(parsed, "not_valid_after_utc", None) or parsed.not_valid_after.replace(tzinfo=timezone.utc)
+        yield description, start, end
+
+
+def server_names(certificate: str) -> Optional[list[str]]:
+    """Return the names and addresses for which clients accept the certificate, or None if it can't be read. Clients ignore the common name."""
     from cryptography import x509
 
     try:
-        parsed = x509.load_pem_x509_certificate(certificate.encode())
-    except ValueError:
-        return ""
-    # The first attribute exists since cryptography 42, which deprecates the second.
-    end = getattr(parsed, "not_valid_after_utc", None) or parsed.not_valid_after.replace(tzinfo=timezone.utc)
-    return end.date().isoformat() if end - datetime.now(timezone.utc) < WARN_BEFORE else ""
+        names = _chain(certificate)[0].extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+    except x509.ExtensionNotFound:
+        return []
+    except (IndexError, ValueError, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+        return None
+    return [*(name.lower() for name in names.get_values_for_type(x509.DNSName)), *map(str, names.get_values_for_type(x509.IPAddress))]
+
+
+def covers(names: Sequence[str], address: str) -> bool:
+    """Return whether one of a certificate's names matches the address. A wildcard stands for one label."""
+    address = address.lower().rstrip(".")
+    return address in names or "*." + address.partition(".")[2] in names
+
+
+@functools.cache
+def _chain(text: str) -> list[x509.Certificate]:
+    """Return the certificates in a PEM text, or none if one is damaged. cryptography only has such a function since version 39."""
+    from cryptography import x509
+
+    try:
+        return [x509.load_pem_x509_certificate(block.encode()) for block in re.split("(?=-----BEGIN CERTIFICATE-----)", text)[1:]]
+    except (ValueError, x509.InvalidVersion):
+        return []

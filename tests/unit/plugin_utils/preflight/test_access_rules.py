@@ -19,6 +19,10 @@ HTTP_ONLY = {"horaedb_client_protocols": ["http"]}
 CUSTOM_USERS_FILE = {"horaedb_settings": {"server": {"auth": {"enable": True, "auth_type": "file", "source": "/etc/horaedb/users"}}}}
 
 
+def with_intermediate(**dates):
+    return {**TLS, "horaedb_tls_certificate": TLS["horaedb_tls_certificate"] + certificate.variables([], **dates)["horaedb_tls_certificate"]}
+
+
 def topology_with(variables):
     return Case("", {}, nodes={"*": variables}).built().topology
 
@@ -44,6 +48,9 @@ def findings(variables, on_db2=None):
         ({**HTTP_ONLY, "horaedb_users": {"app": ""}}, {"users.value": DB}, ["empty"]),
         ({**HTTP_ONLY, "horaedb_users": {"app": {"password": "canary", "role": "reader"}}}, {"users.value": DB}, ["dictionary"]),
         ({**HTTP_ONLY, **USERS, **CUSTOM_USERS_FILE}, {"users.twice": DB}, ["horaedb_settings.server.auth"]),
+        ({**USERS, "horaedb_client_protocols": ["http", "mysql"]}, {"users.protocol": DB}, ["mysql", "Unauthenticated", "horaedb_client_protocols"]),
+        ({**CUSTOM_USERS_FILE, "horaedb_client_protocols": ["postgresql"]}, {"users.protocol": DB}, ["postgresql", "without a password"]),
+        ({"horaedb_client_protocols": ["mysql", "postgresql"]}, {}, ()),
         (USERS, {"users.plain": DB}, ["horaedb_tls_certificate"]),
         ({**CUSTOM_USERS_FILE, **TLS}, {"users.plain": DB}, ["horaedb_cluster_firewall"]),
         *(
@@ -62,6 +69,17 @@ def findings(variables, on_db2=None):
         ({**TLS, "horaedb_tls_key": certificate.variables()["horaedb_tls_key"]}, {"tls.certificate": DB}, ["first"]),
         (certificate.variables(passphrase=b"canary"), {"tls.certificate": DB}, ["passphrase"]),
         (certificate.variables(days=3), {"tls.expiry": DB}, ["horaedb_tls_certificate"]),
+        (with_intermediate(), {}, ()),
+        (with_intermediate(days=-1), {"tls.expiry": DB}, ["certificate 2", "CN=horaedb"]),
+        (with_intermediate(age=-1), {"tls.future": DB}, ["certificate 2"]),
+        ({**TLS, "horaedb_tls_certificate": with_intermediate()["horaedb_tls_certificate"][:-100]}, {"tls.certificate": DB}, ["damaged"]),
+        (certificate.variables(age=-1), {"tls.future": DB}, ["horaedb_tls_certificate", "UTC"]),
+        (certificate.variables(age=0), {}, ()),
+        (certificate.variables(["db.example.org"]), {"tls.name": DB}, ["db.example.org", "horaedb_tls_certificate"]),
+        (certificate.variables([]), {"tls.name": DB}, ["no subject alternative name"]),
+        (certificate.variables(["192.0.2.21", "DB2"]), {"tls.name": ["db3"]}, ["192.0.2.21"]),
+        ({**certificate.variables(["*.example.org"]), "ansible_host": "db.example.org"}, {}, ()),
+        ({**certificate.variables(["*.example.org"]), "ansible_host": "db.eu.example.org"}, {"tls.name": DB}, ()),
         ({**TLS, "horaedb_tls_port": "5440"}, {"tls.port": DB}, ["horaedb_http_port"]),
         ({**TLS, "horaedb_tls_port": 443}, {"tls.port": DB}, ["1024"]),
     ],
