@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import posixpath
 from typing import Dict, List, Optional, Sequence, Set
 
@@ -44,7 +45,7 @@ def _outside(host: Host, desired: Desired, path: str, redactor: Redactor) -> Dic
 
 def _texts(host: Host, desired: Desired, base: Optional[str], redactor: Redactor) -> List[Dict[str, str]]:
     layout = desired.layout
-    entries = []
+    entries, old_code, new_code = [], b"", b""
     for name, content in desired.texts.items():
         before = host.read(posixpath.join(layout.generation(base), name)) if base else None
         if base and name == layout.service and base != desired.generation:
@@ -53,9 +54,12 @@ def _texts(host: Host, desired: Desired, base: Optional[str], redactor: Redactor
         path = posixpath.join(layout.link("current"), name)
         if name in desired.secret_configs:
             entries.append(_entry(path, "", "" if before == content else "# (the content is secret)\n"))
+        elif name in desired.code_configs:
+            old_code, new_code = old_code + (before or b""), new_code + content
         else:
             entries.append(_text(path, before, content, redactor))
-    return entries
+    digests = ("%s\n" % hashlib.sha256(code).hexdigest() if code else "" for code in (old_code, new_code))
+    return [*entries, _entry("source code of %s" % desired.name, *digests)]
 
 
 def _text(path: str, before: Optional[bytes], after: bytes, redactor: Redactor) -> Dict[str, str]:

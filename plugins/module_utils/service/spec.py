@@ -140,6 +140,8 @@ class Desired:
     staged: str = ""
     # The names of the configs that a diff must not show.
     secret_configs: Tuple[str, ...] = ()
+    # The names of the configs that a diff shows as one digest.
+    code_configs: Tuple[str, ...] = ()
 
     @cached_property
     def layout(self) -> Layout:
@@ -258,6 +260,7 @@ def from_options(options: Mapping[str, Any]) -> Desired:
         image=image,
         product=options.get("product") or "",
         secret_configs=tuple(config["name"] for config in options.get("configs") or () if config.get("secret")),
+        code_configs=tuple(config["name"] for config in options.get("configs") or () if config.get("code")),
     )
 
 

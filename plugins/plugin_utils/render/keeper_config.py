@@ -78,7 +78,7 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
     texts = {**program_files(), "keeper.json": json.dumps(settings, indent=4, sort_keys=True)}
     return {
         "config": settings,
-        "configs": [{"name": name, "content": text} for name, text in texts.items()],
+        "configs": [{"name": name, "content": text, "code": name.endswith(".py")} for name, text in texts.items()],
         "files": host_files(NAME, spec["user"], [spec["state_dir"]], spec["log_dir"]) + units,
         # Starts and stops the path units together with the keeper.
         "links": [

@@ -59,6 +59,14 @@ def test_the_diff_of_a_secret_file_has_no_content(host: FakeHost) -> None:
         assert "/opt/tiny/current/users.csv" in json.dumps(result["diff"]) and "canary" not in json.dumps(result)
 
 
+def test_the_diff_has_one_digest_for_all_source_code_if_it_changes(host: FakeHost) -> None:
+    for config, source, count in (("a = 1\n", "canary1", 1), ("a = 1\n", "canary2", 1), ("a = 2\n", "canary2", 0)):
+        module_options = options(config, state="restarted")
+        module_options["configs"] += [{"name": name, "content": source, "code": True} for name in ("main.py", "library.py")]
+        diff = converge(host, module_options, with_diff=True)["diff"]
+        assert [entry["after_header"] for entry in diff].count("source code of tiny") == count and "canary" not in json.dumps(diff)
+
+
 def test_a_changed_proxy_password_is_detected_and_masked(host: FakeHost) -> None:
     """--check --diff must not print the password in a proxy URL, but files must be compared by their unmasked texts."""
     first, second = (options(environment={"HTTPS_PROXY": "http://tiny:%s@proxy:3128" % password}) for password in ("canary1", "canary2"))

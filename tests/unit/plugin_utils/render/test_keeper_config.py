@@ -186,3 +186,7 @@ def test_every_setting_of_the_program_comes_from_the_model() -> None:
     """No setting may have an implicit default."""
     config = keeper_files(topology())["config"]
     assert set(config) == {field.name for field in dataclasses.fields(service.Settings)} - {"others"} | {"members", *decisions.DERIVED_KEYS}
+
+
+def test_a_diff_shows_the_configuration_but_not_the_program() -> None:
+    assert [file["name"] for file in keeper_files(topology())["configs"] if not file["code"]] == ["keeper.json"]
