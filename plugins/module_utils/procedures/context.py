@@ -14,6 +14,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Fail
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal, operation_lock
+from ansible_collections.horaedb.cluster.plugins.module_utils.service import directories as service_directories
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import lock, options
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
@@ -189,9 +190,10 @@ class Daemon:
         machine, definition = self._context.machine, "/etc/tmpfiles.d/%s.conf" % self.layout.name
         # A reinstalled host gets its directories together with this file.
         if machine.stat(definition) and self._context.may_change():
-            result = machine.run(["systemd-tmpfiles", "--create", definition])
-            if result.rc != 0:
-                raise ProcedureFailed("the directories in %s can't be created: %s. Check the disk." % (definition, result.output), "disk.directories")
+            for command in service_directories.commands(machine, definition):
+                result = machine.run(command)
+                if result.rc != 0:
+                    raise ProcedureFailed("the directories in %s can't be created: %s. Check the disk." % (definition, result.output), "disk.directories")
 
     def check_start(self) -> None:
         """Refuse a used port or a full disk, without starting anything."""

@@ -147,7 +147,7 @@ def change_owner(paths: Sequence[str], user: str) -> bool:
     owner = pwd.getpwnam(user)
     changed = False
     # A missing directory is created at the daemon's next start.
-    for path in filter(os.path.lexists, paths):
+    for path in map(os.path.realpath, filter(os.path.exists, paths)):
         for entry in [path, *(os.path.join(parent, name) for parent, folders, names in os.walk(path) for name in (*folders, *names))]:
             stat = os.lstat(entry)
             if (stat.st_uid, stat.st_gid) != (owner.pw_uid, owner.pw_gid):

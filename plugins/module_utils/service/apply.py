@@ -21,8 +21,8 @@ from typing import Any, Callable, Dict, Iterator, List, Mapping, NoReturn, Optio
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.waits import Wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.service import directories, inspect, verify
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import image as service_image
-from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, verify
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host, refuse_an_orphan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.inspect import BINARY_MODE, DIRECTORY_MODE, ROOT, TEXT_MODE, UNIT_MODE
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ACTIVATION, ServiceFacts, Step, StepKind
@@ -150,7 +150,8 @@ class Transaction:
         if file.apply == "sysusers":
             self._run(["systemd-sysusers", path])
         elif file.apply == "tmpfiles":
-            self._run(["systemd-tmpfiles", "--create", path])
+            for command in directories.commands(self.host, path):
+                self._run(command)
 
     def _set_owner(self, _arg: str) -> None:
         layout = self.desired.layout

@@ -88,7 +88,7 @@ def read_facts(host: HostReader, desired: Desired) -> ServiceFacts:
     desired_record = record_of(desired)
     return replace(
         state,
-        root_ok=all(_has_permissions(host.stat(d), PASSAGE_MODE, 0) for d in (layout.root, layout.generations))
+        root_ok=all(_has_permissions(host.stat(d), PASSAGE_MODE, 0) for d in (layout.root_target, layout.generations))
         and (not present or _has_permissions(host.stat(desired.directory), DIRECTORY_MODE, gid)),
         leftovers=_leftovers(host, layout.generations) + _leftovers(host, desired.directory),
         damage=damage,

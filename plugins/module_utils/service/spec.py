@@ -84,6 +84,11 @@ class Layout:
     root: str
 
     @property
+    def root_target(self) -> str:
+        """The root, spelled so that lstat() follows it if it is a link."""
+        return self.root + "/."
+
+    @property
     def generations(self) -> str:
         return posixpath.join(self.root, "generations")
 

@@ -171,6 +171,12 @@ for path in %(directories)s; do
   [ -e "$path/.horaedb-moving" ] || inside=$(find -L "$path" -mindepth 1 -maxdepth 1 %(not_ours)s -print -quit 2>/dev/null)
   echo "place $(stat -L -c '%%U %%u' "$path") ${inside:+filled} $(cd -P -- "$path" && pwd -P)=$path"
 done
+for path in %(links)s; do
+  [ -L "$path" ] || continue
+  [ -d "$path" ] && kind=directory || kind=missing
+  echo "link $path $kind $(readlink -m -- "$path")"
+done
+for name in horaemeta horaedb; do [ ! -e "/etc/systemd/system/$name.service" ] || echo "installed $name"; done
 """
 
 # Prints the reason why a missing package can't be installed. The download tests the package sources; its files are removed.
@@ -222,8 +228,12 @@ def script(
     node_paths: Sequence[str],
     directories: Sequence[str] = (),
     packages: Sequence[Tuple[str, str]] = (),
+    links: Sequence[str] = (),
 ) -> str:
-    """Return the shell script to run as root on the host. `packages` have to be installed or available, each with a path that it provides."""
+    """Return the shell script to run as root on the host.
+
+    `packages` have to be installed or available, each with a path that it provides. `links`: directories that may be links.
+    """
     from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.member_data import UNFINISHED
 
     parameters = {
@@ -231,6 +241,7 @@ def script(
         "member": shlex.join(member_paths),
         "node": shlex.join(node_paths),
         "directories": shlex.join(directories),
+        "links": shlex.join(links),
         "not_ours": " ".join("! -name '%s'" % name for name in _OURS),
         "restored": UNFINISHED,
         "test_table": TEST_TABLE,

@@ -26,6 +26,7 @@ class HostState:
     `restored`: whether the member's metadata comes from an unfinished restore.
     `member_id`: etcd's ID of the member in that data; 0 if there is none or it can't be read.
     `places`: directory for data or logs -> its owner (numeric UID if the user doesn't exist), whether it has content, and its path without links.
+    `links`: directory that is a link -> whether its target is a directory, and the target. `installed`: the daemons that have a unit.
     `runs`: daemon that is running, or is stopped and has data -> key of its file -> value at its start, including its user, install_dir and log_dir.
     The keeper and the proxy only have directories. The proxy also has `asks`, the members' addresses.
     `packages`: missing package that can't be installed -> reason.
@@ -52,6 +53,8 @@ class HostState:
     access: Sequence[str] = field(default_factory=list)
     # Variables that the host got from a playbook, and that this run doesn't have.
     lacking_variables: Sequence[str] = field(default_factory=list)
+    links: Mapping[str, Tuple[bool, str]] = field(default_factory=dict)
+    installed: Sequence[str] = field(default_factory=list)
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))
@@ -66,6 +69,7 @@ def parse(host: str, stdout: str) -> HostState:
     pairs = dict(line.partition("=")[::2] for line in stdout.splitlines() if "=" in line)
     if "uid" not in pairs or "node_holds" not in pairs:
         raise ValueError("the host's shell answered %r" % stdout[-200:])
+    lines = [line.strip() for line in stdout.splitlines()]
     return HostState(
         host=host,
         uid=int(pairs["uid"] or -1),
@@ -81,9 +85,11 @@ def parse(host: str, stdout: str) -> HostState:
         restored=pairs.get("restored") == "yes",
         glibc=_numbers(pairs.get("glibc", "").partition(" ")[2]),
         member_id=_member_id(bytes.fromhex(pairs.get("member_log", ""))),
-        places=dict(_place(line) for line in map(str.strip, stdout.splitlines()) if line.startswith("place ")),
-        packages=dict(_package(line) for line in map(str.strip, stdout.splitlines()) if line.startswith("package ")),
+        places=dict(_place(line) for line in lines if line.startswith("place ")),
+        packages=dict(_package(line) for line in lines if line.startswith("package ")),
         access=access_of(stdout),
+        links=dict(_link(line) for line in lines if line.startswith("link ")),
+        installed=[line.split()[1] for line in lines if line.startswith("installed ")],
     )
 
 
@@ -97,6 +103,11 @@ def _place(line: str) -> Tuple[str, Tuple[str, bool, str]]:
     filled, _space, paths = rest.partition(" ")
     real_path, _equals, path = paths.partition("=")
     return path, (number if name == "UNKNOWN" else name, filled == "filled", real_path)
+
+
+def _link(line: str) -> Tuple[str, Tuple[bool, str]]:
+    _word, path, kind, target = (line + " ").split(" ", 3)
+    return path, (kind == "directory", target.strip())
 
 
 def _package(line: str) -> Tuple[str, str]:

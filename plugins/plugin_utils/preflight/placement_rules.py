@@ -332,6 +332,34 @@ def data_and_logs(topology: Topology) -> List[str]:
     return sorted({claim.path for claim in _every_claim(topology) if _is_daemon_owned(claim)})
 
 
+def directories(topology: Topology) -> List[str]:
+    """Return the directories of all daemons."""
+    return sorted({claim.path for claim in _every_claim(topology)})
+
+
+def unusable_links(topology: Topology, states: Mapping[str, HostState]) -> Faults:
+    """Find links whose target a new daemon can't use. An installed daemon is skipped, so that it can be stopped while its disk is missing."""
+    for claim in _every_claim(topology):
+        state = states.get(claim.host)
+        main_daemon = {"shard_keeper": "horaemeta", "meta_proxy": "horaedb"}.get(claim.daemon, claim.daemon)
+        if state is None or claim.path not in state.links or main_daemon in state.installed:
+            continue
+        exists, target = state.links[claim.path]
+        remedy = "Point the link to another directory, or change %s." % claim.variable
+        if not exists:
+            problem, remedy = "isn't a directory", "Mount its disk or create the directory, or change %s." % claim.variable
+        elif any(_is_inside(target, folder) for folder in TEMPORARY):
+            problem = "would be emptied by a reboot or a clean-up"
+        elif claim.kind in ("data", "state", "install") and any(_is_inside(target, folder) for folder in HOMES):
+            problem = "the daemon's sandbox (ProtectHome) hides"
+        # foreign_places() checks the other directories.
+        elif not _is_daemon_owned(claim) and claim.kind != "config" and replace(claim, path=target).shared:
+            problem = "contains files of other programs"
+        else:
+            continue
+        yield (claim.host,), "the %s directory %s is a link to %s, which %s." % (claim.kind, claim.path, target, problem), remedy
+
+
 def _is_daemon_owned(claim: _Claim) -> bool:
     return claim.daemon in ("horaemeta", "horaedb") and claim.kind in ("data", "log")
 

@@ -157,6 +157,11 @@ def foreign_directory(topology: Topology, _observed: Optional[Observation], stat
     yield from placement_rules.foreign_places(topology, states)
 
 
+@rule("paths.link")
+def unusable_link(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
+    yield from placement_rules.unusable_links(topology, states)
+
+
 @rule("live.left-behind", WARNING)
 def left_behind(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
     """Report old configurations and logs. Both contain secrets: HoraeDB logs its whole configuration at each start."""

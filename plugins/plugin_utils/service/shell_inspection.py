@@ -57,7 +57,7 @@ def script(desired: Desired, provides: Sequence[str] = ()) -> str:
     outside = [file.path for file in desired.outside]
     links = [path for path, _target in desired.links]
     return _SCRIPT % {
-        "paths": shlex.join([layout.root, layout.generations, *outside, *links, *provides]),
+        "paths": shlex.join([layout.root_target, layout.generations, *outside, *links, *provides]),
         "folders": shlex.join([layout.generations, desired.directory]),
         "links": shlex.join([*(layout.link(name) for name in inspect.LINKS), *links]),
         "digests": shlex.join([*(posixpath.join(desired.directory, name) for name in desired.texts), *outside, layout.unit]),

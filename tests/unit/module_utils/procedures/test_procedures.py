@@ -33,6 +33,12 @@ class FakeMachine:
     def stat(self, path):
         return path in self.files
 
+    def read(self, _path):
+        return b"d /data 0750 horaedb horaedb -\n"
+
+    def target(self, _path):
+        return None
+
     def run(self, command):
         self.commands.append(command[0])
         return CommandResult(int(command[0] == self.failing), self.passwd, "")

@@ -149,3 +149,12 @@ def test_a_failed_final_sync_gets_a_clear_error(old_dir: pathlib.Path, tmp_path:
         data_move.move(moves(old_dir, tmp_path / "new"))
     monkeypatch.undo()
     assert data_move.move(moves(old_dir, tmp_path / "new")), "a second run completes the move"
+
+
+def test_the_new_owner_gets_the_target_of_a_linked_directory(old_dir: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "link").symlink_to(old_dir)
+    changed: list[str] = []
+    monkeypatch.setattr("pwd.getpwnam", lambda _user: SimpleNamespace(pw_uid=-1, pw_gid=-1))
+    monkeypatch.setattr(os, "lchown", lambda path, *_owner: changed.append(path))
+    data_move.change_owner([str(tmp_path / "link")], "new")
+    assert changed[0] == str(old_dir)

@@ -59,6 +59,15 @@ CASES = [
     ),
     LiveCase("nonempty directory owned by root", {"paths.owner": {"db1"}}, ["belongs to root", "horaedb_log_dir"], states=with_directory("root")),
     LiveCase("link to a system directory", {"paths.owner": {"db1"}}, ["a link to /var/lib"], states=with_directory("root", False, "/var/lib")),
+    *(
+        LiveCase("%s is a link to %s" % (path, target), {"paths.link": {"db1"}}, [target, words], states=with_state("db1", links={path: (exists, target)}))
+        for path, exists, target, words in [
+            ("/var/lib/horaedb", False, "/srv/data", "Mount its disk"),
+            ("/var/lib/horaedb", True, "/home/data", "ProtectHome"),
+            ("/var/log/horaedb", True, "/tmp/logs", "horaedb_log_dir"),
+            ("/opt/horaedb", True, "/opt", "other programs"),
+        ]
+    ),
     LiveCase(
         "a planned downtime",
         {"live.downtime": ["db2"]},
@@ -332,6 +341,8 @@ CASES = [
 ]
 
 ACCEPTED = [
+    LiveCase("logs are linked to a home directory", {}, states=with_state("db1", links={"/var/log/horaedb": (True, "/home/logs")})),
+    LiveCase("installed daemon with a broken link", {}, states=with_state("db1", links={"/var/lib/horaedb": (False, "/srv/data")}, installed=["horaedb"])),
     LiveCase("the running cluster matches the inventory", {}),
     LiveCase("an empty directory owned by an administrator", {}, states=with_directory("ops", filled=False)),
     LiveCase(

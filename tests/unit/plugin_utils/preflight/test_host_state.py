@@ -102,6 +102,15 @@ def test_the_script_reports_owner_emptiness_and_target_of_each_directory(tmp_pat
     assert places == {folders[0]: (owner, True, str(tmp_path / "a disk")), folders[1]: (owner, False, folders[1])}
 
 
+def test_the_script_reports_links_and_missing_targets(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "a disk").mkdir()
+    (tmp_path / "link").symlink_to("a disk")
+    (tmp_path / "broken").symlink_to("unmounted/data")
+    folders = [str(tmp_path / name) for name in ("link", "broken", "a disk", "none")]
+    links = run_script(script(sys.executable, [], [], links=folders)).links
+    assert links == {folders[0]: (True, str(tmp_path / "a disk")), folders[1]: (False, str(tmp_path / "unmounted/data"))}
+
+
 def test_member_data_does_not_count_as_data_node_data(tmp_path: pathlib.Path) -> None:
     write(tmp_path / "etcd" / "member" / "snap" / "db", "metadata")
     host_state = inspect_host([tmp_path / "etcd"], [])
