@@ -18,6 +18,7 @@
 - name: Delete the lost tables of the data node
   ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: forget}
+  when: maintenance_checked_disk.is_done is not defined
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml

@@ -17,6 +17,7 @@
 - name: Restore the data of the data node
   ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: restore}
+  when: maintenance_checked_disk.is_done is not defined
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml

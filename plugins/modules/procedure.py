@@ -48,6 +48,7 @@ unfinished:
   returned: if the procedure waits for a task on a member's host
   type: dict
 hung: {description: Hosts of hung members., returned: with RV(unfinished), type: list, elements: str}
+is_done: {description: An earlier run has replaced the data of the data node., returned: by the checks of a lost disk, type: bool}
 messages: {description: Information for the operator., returned: always, type: list, elements: str}
 kind: {description: The kind of failure., returned: failure, type: str}
 """

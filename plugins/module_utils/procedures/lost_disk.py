@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import os
 import re
-from typing import Any, Mapping, NoReturn
+from itertools import takewhile
+from typing import Any, Dict, List, Mapping, NoReturn
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import settled
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.summary import summary
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, work_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
@@ -22,10 +24,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk
 SETTLE = 12
 
 
-def check_restore(context: Context, archive: str) -> None:
+def check_restore(context: Context, archive: str) -> Dict[str, bool]:
     """Refuse to restore `archive` unless the node needs it and it is a complete copy of this node."""
     host, name = context.host, os.path.basename(archive)
-    _refuse_a_running_node(context)
+    if _is_done(context, "restore %s from %s" % (host, archive)):
+        return {"is_done": True}
     if not archive.startswith("/"):
         _refuse("no_copy", "Set the path of the copy on %s: -e horaedb_data_restore_from=/mnt/backups/NAME.tar.zst" % host)
     # No match if the file was renamed.
@@ -35,12 +38,14 @@ def check_restore(context: Context, archive: str) -> None:
     with work_lock.locked(create=False):
         data_copy.refuse_mounts(context.data_dirs)
         data_copy.verify(archive, context.data_dirs)
+    return {}
 
 
-def check_loss(context: Context, host_state: Mapping[str, Any], confirmation: str) -> None:
+def check_loss(context: Context, host_state: Mapping[str, Any], confirmation: str) -> Dict[str, bool]:
     """Refuse to delete the node's tables unless its disk is empty and the operator has confirmed the loss. host_state: the result of host_check."""
     host = context.host
-    _refuse_a_running_node(context)
+    if _is_done(context, "delete the lost tables of %s" % host if confirmation == host else ""):
+        return {"is_done": True}
     if not context.node.store_dir and not context.node.wal_dir:
         _refuse("remote", "The data of %s is in remote storage, so its disk had no tables. Run horaedb.cluster.site" % host)
     if _has_data(context, host_state):
@@ -52,9 +57,11 @@ def check_loss(context: Context, host_state: Mapping[str, Any], confirmation: st
             "%d tables existed only on %s and would be deleted: %s. If you have a copy, run horaedb.cluster.restore_data instead. To delete them, add "
             "-e horaedb_lost_disk=%s" % (len(tables), host, ", ".join(tables) or "none", host),
         )
+    return {}
 
 
-def _refuse_a_running_node(context: Context) -> None:
+def _is_done(context: Context, step: str) -> bool:
+    """Return False for a stopped node, and True if a failed run has done `step` and returned the node to service. Refuse any other running node."""
     host, state = context.host, settled(context.topology, REQUEST_TIMEOUT, SETTLE)
     if state.cluster and host in state.cluster.downtimes and any(node.reachable for node in state.nodes if node.host == host):
         _refuse(
@@ -63,12 +70,20 @@ def _refuse_a_running_node(context: Context) -> None:
             "horaedb.cluster.downtime -e horaedb_downtime=end --limit %s. But if its disk was empty when HoraeDB started, for example after a reboot, stop "
             "HoraeDB and run the same command again: systemctl stop horaedb" % (host, host),
         )
-    if summary(context.topology, state)["nodes"][host]["healthy"]:
-        remedy = (
-            "If an earlier run failed in its final test, run horaedb.cluster.site. If the node has lost its disk, run `systemctl stop horaedb` there and "
-            "repeat this command"
-        )
+    if not summary(context.topology, state)["nodes"][host]["healthy"]:
+        return False
+    remedy = "If the node has lost its disk, run `systemctl stop horaedb` there and repeat this command"
+    # With the lock, the playbook has already decided to replace the data.
+    if context.operation or step not in _steps_of_failed_runs(context):
         _refuse("serves", "%s serves its shards, so there is nothing to restore. %s" % (host, remedy))
+    context.messages.append("%s serves its shards again since an earlier run, so this run keeps its data and only tests the cluster. %s." % (host, remedy))
+    return True
+
+
+def _steps_of_failed_runs(context: Context) -> List[str]:
+    """Return the steps in the journal since the last successful run."""
+    failed = takewhile(lambda entry: entry.result != journal.OK, reversed(journal.Journal(context.topology).entries()))
+    return [step.name for entry in failed for step in entry.steps]
 
 
 def _has_data(context: Context, host_state: Mapping[str, Any]) -> bool:

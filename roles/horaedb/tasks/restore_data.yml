@@ -14,3 +14,9 @@
     root: "{{ horaedb_install_dir | normpath }}"
     time: "{{ preflight_result.operation.since }}"
   timeout: "{{ horaedb_downtime_timeout | default(3600) | int }}"
+
+# If the final test fails, the next run looks for this step (plugins/module_utils/procedures/lost_disk.py).
+- name: Record the step in the journal
+  ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: renew_lock}
+  vars:
+    operation_step: restore {{ inventory_hostname }} from {{ horaedb_data_restore_from }}

@@ -25,3 +25,4 @@
     options: >-
       {{ dict(archive=horaedb_data_restore_from | default('')) if maintenance_data == 'restore'
          else dict(host_state=preflight_host.state, confirmation=horaedb_lost_disk | default('')) }}
+  register: maintenance_checked_disk

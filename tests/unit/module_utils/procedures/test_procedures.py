@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import moved_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import lost_disk
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, Daemon
-from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime, journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.scheduling import shard_schedule
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service
@@ -193,6 +193,28 @@ def test_tables_are_only_given_up_on_an_empty_disk(world, db1_context, monkeypat
     world.nodes["db1"].stop()
     options = {"host_state": {"node_holds": True, "places": {}}, "confirmation": confirmation}
     assert run(db1_context(world, **{"store_dir": "/data", "wal_dir": "/data", **node}), "check_loss", options).get("kind") == kind
+
+
+@pytest.mark.parametrize(
+    ("results", "confirmation", "has_lock", "is_done"),
+    [
+        (["failed"], "db1", False, True),
+        (["interrupted", "failed"], "db1", False, True),
+        (["failed", "ok"], "db1", False, False),
+        (["failed"], "", False, False),
+        (["failed"], "db1", True, False),
+    ],
+)
+def test_a_run_resumes_at_its_final_test_only_after_its_own_failure(world, db1_context, monkeypatch, results, confirmation, has_lock, is_done):
+    operation = journal.Operation("id", "replace_disk", "ops", "controller", "2026-01-01T00:00:00Z")
+    first, *later = (journal.JournalEntry(operation, result) for result in results)
+    first = first.stepped("delete the lost tables of db1", journal.now()).stepped("restore db1 from /a", journal.now())
+    monkeypatch.setattr(journal.Journal, "entries", lambda _journal: [first, *later])
+    context = replace(db1_context(world), operation=operation if has_lock else None)
+    loss = run(context, "check_loss", {"host_state": {}, "confirmation": confirmation})
+    restore = run(context, "check_restore", {"archive": "/a" if confirmation else "/another"})
+    for result in (loss, restore):
+        assert result == {"is_done": True} if is_done else result["kind"] == "lost_disk.serves"
 
 
 @pytest.mark.parametrize(
