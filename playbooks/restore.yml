@@ -7,6 +7,10 @@
 
 - ansible.builtin.import_playbook: steps/in_parallel.yml
   vars:
+    __step: {name: Find the tables of the data nodes, groups: [horaedb], role: horaedb, tasks: read_logged_tables, only_checks: true}
+
+- ansible.builtin.import_playbook: steps/in_parallel.yml
+  vars:
     __step:
       name: Choose the source for the restore
       groups: [horaemeta]

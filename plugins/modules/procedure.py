@@ -49,6 +49,7 @@ unfinished:
   type: dict
 hung: {description: Hosts of hung members., returned: with RV(unfinished), type: list, elements: str}
 is_done: {description: An earlier run has replaced the data of the data node., returned: by the checks of a lost disk, type: bool}
+shards: {description: The tables of each shard according to the log., returned: by C(read_logged_tables), type: dict}
 messages: {description: Information for the operator., returned: always, type: list, elements: str}
 kind: {description: The kind of failure., returned: failure, type: str}
 """

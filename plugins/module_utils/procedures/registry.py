@@ -37,6 +37,7 @@ def _other_procedures() -> List[Callable[..., Any]]:
         move_data_node,
         move_member,
     )
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.newer_tables import list_newer_tables, read_logged_tables
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.reconcile_tables import reconcile_tables
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.remove_data import remove_data
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.repair_shards import (
@@ -50,6 +51,6 @@ def _other_procedures() -> List[Callable[..., Any]]:
     return [
         *(take_data_node_out, take_member_out, return_member, return_data_node),
         *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member),
-        *(plan_repair, restart_for_repair, restore_shards),
+        *(plan_repair, restart_for_repair, restore_shards, read_logged_tables, list_newer_tables),
         *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data, configure_selinux),
     ]

@@ -29,7 +29,25 @@
 
 - name: Show the source
   horaedb.cluster.show:
-    text: >-
-      The source is {{ __horaemeta_source.path }} on {{ __horaemeta_source.host or 'the controller' }}. Tables that were created after it was written will
-      be lost.
+    text: The source is {{ __horaemeta_source.path }} on {{ __horaemeta_source.host or 'the controller' }}.
+  run_once: true
+
+# plugins/module_utils/procedures/newer_tables.py
+- name: List the tables that the source lacks
+  horaedb.cluster.procedure:
+    name: list_newer_tables
+    options: &options
+      source: "{{ __horaemeta_source.path }}"
+      logs: >-
+        {{ groups['horaedb'] | default([]) | map('extract', hostvars) | selectattr('horaedb_logged_tables', 'defined')
+           | map(attribute='horaedb_logged_tables.shards') | list }}
+  delegate_to: "{{ __horaemeta_source.host or inventory_hostname }}"
+  when: __horaemeta_source.host | length > 0
+  run_once: true
+
+- name: List the tables that the file lacks
+  horaedb.cluster.procedure: {name: list_newer_tables, options: *options}
+  delegate_to: localhost
+  become: false
+  when: not __horaemeta_source.host
   run_once: true

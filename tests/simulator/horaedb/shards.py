@@ -26,6 +26,10 @@ CLOSE_TIME = 0.8
 # The probability of a panic if an expired lock can't be revoked. Measured on three real nodes: zero or one panic per node.
 REVOKE_PANIC_PROBABILITY = 0.1
 MISSING = "TableOperator failed to open a missing table, table_id:%d, schema_id:SchemaId(0), shard_id:%d"
+SHARD_INFO = "ShardInfo { id: %d, role: Leader, version: %d, status: Init }"
+TABLE_INFO = 'TableInfo { id: %d, name: "%s", schema_id: 0, schema_name: "public", partition_info: None }'
+INSERTED = "Insert shard to shard_set, id:%d, shard:Shard { data: RwLock { data: ShardData { shard_info: %s, tables: [%s] }, poisoned: false, .. } }"
+CHANGED = "ShardOperator %s table sequentially begin, shard_id:%d, table:%s, shard_info:%s, table_info:%s"
 
 
 class ShardError(Exception):
@@ -84,6 +88,9 @@ class ShardSet:
         except (LockHeld, Unreachable, EtcdError) as error:
             raise ShardError("fail to acquire shard lock, err:%s" % error) from error
         with self._lock:
+            if number not in self._shards:
+                infos = ", ".join(TABLE_INFO % table for table in tables)
+                log.info(INSERTED % (number, SHARD_INFO % (number, version), infos), "src/cluster/src/cluster_impl.rs:305")
             shard = self._shards.setdefault(number, Shard(number, version, tables))
         with shard.opening:
             if shard.status != READY:
@@ -154,6 +161,7 @@ class ShardSet:
         """Create a table. Raises ShardError."""
         shard = self._ready(number)
         self._expect(shard, version)
+        self._log_change("create", shard, table, name)
         try:
             options = {**self._table_options, **schema.get("options", {})}
             full_schema = Schema.from_json(dict(schema, options=options))
@@ -167,11 +175,17 @@ class ShardSet:
         """Drop a table. Raises ShardError."""
         shard = self._ready(number)
         self._expect(shard, version)
+        self._log_change("drop", shard, next((table_id for table_id, listed in shard.listed if listed == name), 0), name)
         table = shard.tables.pop(name, None)
         if table:
             table.drop()
         shard.listed = [(number, listed) for number, listed in shard.listed if listed != name]
         shard.version = version
+
+    @staticmethod
+    def _log_change(verb: str, shard: Shard, table: int, name: str) -> None:
+        text = CHANGED % (verb, shard.id, name, SHARD_INFO % (shard.id, shard.version), TABLE_INFO % (table, name))
+        log.info(text, "src/cluster/src/shard_operator.rs:230")
 
     @staticmethod
     def _expect(shard: Shard, version: int) -> None:
