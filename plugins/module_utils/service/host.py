@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import grp
 import gzip
+import locale
 import os
 import pwd
 import select
@@ -114,6 +115,8 @@ class TargetHost:
 
     def __init__(self, module: Any) -> None:
         self._module = module
+        # AnsibleModule selects the host's language, but verify.py recognises the system's errors by their English texts.
+        locale.setlocale(locale.LC_MESSAGES, "C")
 
     def read(self, path: str) -> Optional[bytes]:
         try:
