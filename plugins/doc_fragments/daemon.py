@@ -167,7 +167,6 @@ options:
       code:
         description: Whether the file is source code. A diff shows one digest for all such files instead of their text.
         type: bool
-        default: false
         version_added: 0.6.0
   environment:
     description: Environment variables, written to the file C(environment) of the generation. Load it in the unit with C(EnvironmentFile=@dir@/environment).
