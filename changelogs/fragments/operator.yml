@@ -7,3 +7,4 @@ bugfixes:
   - daemon - explains a program that can't be run also on hosts with another language.
   - move.yml - a new user also gets the target of a linked directory.
   - replace_disk.yml, restore_data.yml - can be run again after their final test has failed.
+  - preflight - names the unreachable proxy or source if a package can't be installed.

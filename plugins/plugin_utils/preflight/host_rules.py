@@ -73,7 +73,7 @@ def uninstallable_packages(state: HostState) -> Faults:
         yield (
             (state.host,),
             "the package %s can't be installed: %s." % (package, reason.rstrip(".?") or "no package source has it"),
-            "Check the host's package sources and whether another installation runs, or install %s by hand." % package,
+            "Check the host's package sources, its proxy, and whether another installation runs, or install %s by hand." % package,
         )
 
 

@@ -197,7 +197,11 @@ while [ $# -gt 0 ]; do
   if [ ! -e "$2" ]; then
     folder=$(mktemp -d)
     mkdir "$folder/lists"
-    reason=$(try_package "$1" 2>&1 >/dev/null) || echo "package $1 $(echo "$reason" | sed -n 's/^E[a-z]*: //p' | tail -n 1)"
+    if ! output=$(try_package "$1" 2>&1 >/dev/null); then
+      # An unreachable source or proxy is only a warning of the update, and the last error is then that the package is unknown.
+      reason=$(echo "$output" | sed -n 's/.*\\(Could not connect to \\)/\\1/p' | head -n 1)
+      echo "package $1 ${reason:-$(echo "$output" | sed -n 's/^E[a-z]*: //p' | tail -n 1)}"
+    fi
     rm -rf "$folder"
   fi
   shift 2

@@ -102,6 +102,15 @@ def test_the_script_reports_owner_emptiness_and_target_of_each_directory(tmp_pat
     assert places == {folders[0]: (owner, True, str(tmp_path / "a disk")), folders[1]: (owner, False, folders[1])}
 
 
+def test_a_dead_proxy_is_the_reason_for_a_missing_package(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    messages = "W: Failed to fetch http://a.example/InRelease  Could not connect to 127.0.0.1:9\nE: Unable to locate package haproxy"
+    write(tmp_path / "apt-get", "#!/bin/sh\necho '%s' >&2\nexit 100\n" % messages)
+    (tmp_path / "apt-get").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    state = run_script(script(sys.executable, [], [], packages=[("haproxy", str(tmp_path / "missing"))]))
+    assert state.packages == {"haproxy": "Could not connect to 127.0.0.1:9"}
+
+
 def test_the_script_reports_links_and_missing_targets(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a disk").mkdir()
     (tmp_path / "link").symlink_to("a disk")
