@@ -15,5 +15,5 @@
     - name: Write {{ __report_path }}
       ansible.builtin.copy: {content: "{{ __status_cluster.status | horaedb.cluster.status_page }}", dest: "{{ __report_path }}", mode: "0600"}
       delegate_to: localhost
-      become: false
+      vars: {ansible_become: false}
       run_once: true

@@ -20,7 +20,7 @@
       no_log: true
     - name: Pack the archive on the controller
       delegate_to: localhost
-      become: false
+      vars: {ansible_become: false}
       block:
         - name: Create a folder
           ansible.builtin.tempfile: {state: directory, prefix: support.}

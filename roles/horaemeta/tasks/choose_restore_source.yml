@@ -48,6 +48,6 @@
 - name: List the tables that the file lacks
   horaedb.cluster.procedure: {name: list_newer_tables, options: *options}
   delegate_to: localhost
-  become: false
+  vars: {ansible_become: false}
   when: not __horaemeta_source.host
   run_once: true

@@ -10,7 +10,7 @@
     - name: Make the copy private
       ansible.builtin.file: {path: "{{ __horaemeta_backup.dest }}.snapshot", mode: "0600"}
       delegate_to: localhost
-      become: false
+      vars: {ansible_become: false}
 
     # The snapshot itself doesn't contain the hosts, addresses, versions and configurations of its cluster.
     - name: Read the cluster
@@ -23,7 +23,7 @@
         dest: "{{ __horaemeta_backup.dest }}.json"
         mode: "0600"
       delegate_to: localhost
-      become: false
+      vars: {ansible_become: false}
 
     - name: Show the name of the copy
       horaedb.cluster.show: {text: "Saved {{ __horaemeta_backup.dest }}.snapshot"}

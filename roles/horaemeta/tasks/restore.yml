@@ -16,7 +16,7 @@
             suffix: .horaemeta
           register: __horaemeta_folder
           delegate_to: localhost
-          become: false
+          vars: {ansible_become: false}
           run_once: true
 
         - name: Fetch the source from its member
@@ -45,7 +45,7 @@
             path: "{{ __horaemeta_folder.path }}"
             state: absent
           delegate_to: localhost
-          become: false
+          vars: {ansible_become: false}
           run_once: true
 
     # A reinstalled host doesn't have this user yet. The later steps install everything else.
