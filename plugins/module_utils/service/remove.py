@@ -57,7 +57,8 @@ def absent_plan(host: Host, layout: Layout, service: Service, files: Sequence[Ou
     # Remove the record after the files that it lists, and the lock last. Runs that wait for the lock notice that its file has changed.
     own = [layout.generations, layout.link("staged"), layout.link("current"), layout.link("previous"), layout.distrusted, layout.record]
     steps += [Step(StepKind.REMOVE, "remove %s" % path, path) for path in own + [layout.lock] if host.stat(path)]
-    if host.stat(layout.root) and all(posixpath.join(layout.root, name) in own + [layout.lock] for name in host.names(layout.root)):
+    is_directory = host.stat(layout.root) and host.target(layout.root) is None
+    if is_directory and all(posixpath.join(layout.root, name) in own + [layout.lock] for name in host.names(layout.root)):
         steps.append(Step(StepKind.RMDIR, "remove %s" % layout.root, layout.root))
     return tuple(steps)
 

@@ -32,3 +32,10 @@ def test_a_linked_install_directory_is_unchanged_the_second_time(host: FakeHost)
     host.file("/opt/tiny").symlink_to("../disk")
     converge(host, options())
     assert converge(host, options())["steps"] == []
+
+
+def test_a_removal_keeps_the_link_to_the_install_directory(host: FakeHost) -> None:
+    host.file("/disk").mkdir()
+    host.file("/opt/tiny").symlink_to("../disk")
+    converge(host, options())
+    assert "/opt/tiny" in converge(host, options(state="absent"))["kept"] and host.names("/disk") == []
