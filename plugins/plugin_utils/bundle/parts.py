@@ -79,7 +79,8 @@ def wheels(requirements: pathlib.Path, python: str, scratch: pathlib.Path) -> li
     if importlib.util.find_spec("pip") is None:
         raise Refused("pip fetches Ansible's wheels, and %s has none: install it (apt-get install python3-pip)." % sys.executable)
     folder, pins = scratch / "wheels", scratch / "constraints.txt"
-    pins.write_text("".join("%s==%s\n" % pair for pair in sorted(_versions().items())), encoding="utf-8")
+    # requirements.txt limits cryptography, and the controller may have a newer version.
+    pins.write_text("".join("%s==%s\n" % pair for pair in sorted(_versions().items()) if pair[0] != "cryptography"), encoding="utf-8")
     command = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet", "download", "--dest", str(folder)]
     command += ["--only-binary=:all:", "--python-version", python, "--constraint", str(pins), "--requirement", str(requirements), "pip"]
     _run(command, PIP_LIMIT)
