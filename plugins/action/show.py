@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import starts_own_playbook
 
 # These callbacks print results as JSON on one line, unless ansible.cfg changes that. Other callbacks may write a document for programs.
-TEXT_CALLBACKS = ("default", "ansible.builtin.default", "horaedb.cluster.brief")
+TEXT_CALLBACKS = ("default", "ansible.builtin.default", "horaedb.cluster.brief", "awx_display")
 
 
 def refusal(text: str) -> dict[str, Any]:
