@@ -13,6 +13,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_sta
 
 OLDEST_PYTHON = (3, 8)
 OLDEST_SYSTEMD = 247
+_WITHOUT_DOCKER = " RHEL has no such package: install docker-ce, or set horaemeta_install_method and horaedb_install_method to podman."
 
 
 @rule("host.unreachable")
@@ -73,7 +74,8 @@ def uninstallable_packages(state: HostState) -> Faults:
         yield (
             (state.host,),
             "the package %s can't be installed: %s." % (package, reason.rstrip(".?") or "no package source has it"),
-            "Check the host's package sources, its proxy, and whether another installation runs, or install %s by hand." % package,
+            "Check the host's package sources, its proxy, and whether another installation runs, or install %s by hand." % package
+            + (_WITHOUT_DOCKER if package == "docker.io" else ""),
         )
 
 
