@@ -6,6 +6,9 @@
 - name: Save HoraeMeta's metadata
   hosts: horaemeta
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Check every host
       horaedb.cluster.host_check:

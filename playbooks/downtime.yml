@@ -8,6 +8,9 @@
 - name: Check that an action and a host were given
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Validate the request
       ansible.builtin.include_role: {name: horaedb.cluster.maintenance, tasks_from: validate}
@@ -50,6 +53,9 @@
 - name: Release the lock during a manual downtime
   hosts: horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Release the operation lock
       ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: release_lock}

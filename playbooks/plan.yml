@@ -6,6 +6,9 @@
 - name: Plan the changes
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
   check_mode: true
   vars: {__preflight_brief: true}

@@ -6,6 +6,9 @@
 - name: Check every host
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   vars:
     __preflight_brief: true
     __preflight_report: >-

@@ -7,6 +7,9 @@
 - name: Select the member to replace
   hosts: horaemeta
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
   tasks:
     - name: Check that horaemeta_replace is a member

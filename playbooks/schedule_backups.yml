@@ -6,6 +6,9 @@
 - name: Schedule snapshots of HoraeMeta's metadata
   hosts: horaemeta
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Validate the inventory
       horaedb.cluster.topology_check:

@@ -7,6 +7,9 @@
 - name: Read the services and disks of the hosts
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Validate the topology
       horaedb.cluster.topology_check: {live: false, brief: true}
@@ -30,6 +33,9 @@
 - name: Read the cluster
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Read the cluster
       horaedb.cluster.cluster_status:

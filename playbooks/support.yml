@@ -7,6 +7,9 @@
 - name: Collect logs, units and state
   hosts: horaemeta:horaedb
   gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   check_mode: false  # It changes no host.
   vars:
     __support_archive: >-
