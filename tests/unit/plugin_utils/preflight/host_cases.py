@@ -37,6 +37,7 @@ CASES = [
     HostCase("no systemd", {"systemd": 0}, {"host.systemd": {"db1"}}, ["missing", "247"]),
     HostCase("an old systemd", {"systemd": 241}, {"host.systemd": {"db1"}}, ["241", "247"]),
     HostCase("no haproxy", {"packages": {"haproxy": "Unable to locate package haproxy"}}, {"host.packages": {"db1"}}, ["haproxy"]),
+    HostCase("no docker.io", {"packages": {"docker.io": "No matching Packages to list"}}, {"host.packages": {"db1"}}, ["docker-ce", "podman"]),
     HostCase(
         "no root, Python or systemd",
         {"uid": 7, "python": (), "systemd": 0},
