@@ -28,6 +28,8 @@ _NAME = "horaedb.cluster"
 class Unavailable(Refused):
     """A registry or a URL didn't deliver the program."""
 
+    kind = "artifact.unavailable"
+
 
 class Resolved(NamedTuple):
     """The digest of a source that can change. `failure`: the source's error, if the digest is from an earlier run."""

@@ -37,6 +37,8 @@ DOWNLOAD_VARIABLES = {
 class UnusableCache(Refused):
     """The controller's cache can't be written."""
 
+    kind = "artifact.cache"
+
 
 def _open_url(*args: Any, **options: Any) -> Any:
     # The import takes 0.15 s, and few programs come from a URL.
