@@ -211,7 +211,7 @@ def cluster_groups(hosts: list[str], hostvars: Any) -> dict[str, str]:
 
     clusters = playbook_rules.clusters_of({host: hostvars[host] for host in hosts}, hostvars._variable_manager._inventory.get_groups_dict())
     members, nodes = next(iter(clusters), ("horaemeta", "horaedb"))
-    findings = playbook_rules.several_clusters(clusters)
+    findings = list(playbook_rules.several_clusters(clusters))
     return {"members": members, "nodes": nodes, "refusal": report(findings) if findings else ""}
 
 

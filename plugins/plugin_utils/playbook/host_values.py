@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The values of one host: those of the inventory, and those that a playbook sets instead."""
+"""The values that the inventory gives one host, and the values that a playbook sets instead."""
 
 from __future__ import annotations
 

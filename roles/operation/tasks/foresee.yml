@@ -1,7 +1,7 @@
 ---
 # In check mode, finds out what site.yml would do to each daemon of this host. The filter `site_plan` and the module `cluster_status` use the results.
 - name: Read the record of playbook variables
-  ansible.builtin.include_tasks: check_host.yml
+  ansible.builtin.include_role: {name: horaedb.cluster.preflight, tasks_from: check_host}
   when: preflight_host is not defined
 
 - name: Check the member
