@@ -1,7 +1,7 @@
 # Every target is one command that also works without make.
 LAB = python3 -m lab
 
-.PHONY: help demo test test-all lint unit browser sanity build contract hosts molecule bench docs schema-docs clean
+.PHONY: help demo test test-ci test-all lint unit browser sanity build contract hosts molecule bench docs schema-docs clean
 
 help: ## show this
 	@sed -n 's/^\([a-z-]*\)[a-z -]*: ## /\1\t/p' $(MAKEFILE_LIST)
@@ -10,16 +10,19 @@ demo: ## deploy a cluster on six container hosts and print a query; with the rea
 	$(LAB) demo $(if $(IMAGES),--images $(IMAGES))
 
 test: ## lint, unit tests of the Python code, and a deployment on container hosts
-	$(LAB) test --suite quick
+	$(LAB) test quick
 
-test-all: ## the other stages: unit tests with Ansible, sanity, build, contract, hosts, and the other Molecule scenarios
-	$(LAB) test --suite rest
+test-ci: ## the further tests of .ci/run; every playbook runs once
+	$(LAB) test ci
 
-lint unit browser sanity build contract hosts: ## run one stage of the tests: lint, unit, browser, sanity, build, contract or hosts
+test-all: ## every pack of tests, for several hours, or some: make test-all PACKS="hosts molecule:chaos"
+	$(LAB) test --keep-going $(PACKS)
+
+lint unit browser sanity build contract hosts: ## one pack of tests: lint, unit, browser, sanity, build, contract or hosts
 	$(LAB) test $@
 
 molecule: ## all Molecule scenarios, or one: make molecule SCENARIO=standalone
-	$(LAB) test $(if $(SCENARIO),--scenario $(SCENARIO),molecule)
+	$(LAB) test molecule$(if $(SCENARIO),:$(SCENARIO))
 
 bench: ## compare deployment times with other tools, and update docs/measurements.md
 	$(LAB) tool python -m bench

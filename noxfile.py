@@ -1,7 +1,7 @@
 # /// script
 # dependencies = ["nox>=2025.02.09", "antsibull-nox"]
 # ///
-"""Sessions of nox: the checks of antsibull-nox.toml, the stages of the lab's tests, and the mutation tests. `nox -l` lists them."""
+"""Sessions of nox: the checks of antsibull-nox.toml, and the mutation tests. `python3 -m lab tool nox -l` lists them."""
 
 import json
 import shutil
@@ -18,26 +18,6 @@ nox.options.envdir = "build/nox"
 antsibull_nox.load_antsibull_nox_toml()
 
 
-def add_stage(stage: str, text: str, default: bool = False) -> None:
-    def run(session: nox.Session) -> None:
-        # Arguments after -- replace the stage: nox -e molecule -- --scenario standalone
-        session.run(sys.executable, "-m", "lab", "test", *(session.posargs or [stage]), external=True)
-
-    run.__doc__ = text
-    nox.session(run, name=stage, python=False, default=default)
-
-
-add_stage("lint", "ruff, mypy, yamllint, ansible-lint, docs-check, extra-checks and license-check", default=True)
-add_stage("unit", "tests/unit and tests/simulator", default=True)
-add_stage("browser", "The page of report.yml in Chromium; not in CI")
-add_stage("sanity", "ansible-test sanity")
-add_stage("sanity-cores", "ansible-test sanity of each other ansible-core that a Python is found for; not in CI")
-add_stage("build", "The built collection, installed with each ansible-core that a Python is found for")
-add_stage("contract", "Compare the simulators with the records of the real daemons")
-add_stage("hosts", "The module daemon on a real host")
-add_stage("molecule", "All Molecule scenarios, or one: -- --scenario NAME")
-
-
 @nox.session(default=False)
 def mutants(session: nox.Session) -> None:
     """Change one file in many small ways and list the changes that its tests don't notice: -- FILE TESTS..."""
@@ -49,7 +29,7 @@ def mutants(session: nox.Session) -> None:
     for name in subprocess.run(["git", "ls-files"], check=True, capture_output=True, text=True).stdout.splitlines():
         (copy / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(name, copy / name, follow_symlinks=False)
-    command = [sys.executable, "-m", "lab", "tool", "pytest", "-x", "-q", "-p", "no:cacheprovider", *tests]
+    command = [sys.executable, "-m", "pytest", "-x", "-q", "-p", "no:cacheprovider", *tests]
     settings = {"module-path": source, "timeout": 120.0, "excluded-modules": [], "test-command": " ".join(command)}
     lines = [f"{key} = {json.dumps(value)}" for key, value in settings.items()]
     (copy / "mutants.toml").write_text("\n".join(["[cosmic-ray]", *lines, "[cosmic-ray.distributor]", 'name = "local"', ""]))

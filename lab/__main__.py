@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Optional
 
-from lab import cleaning, demo, environment, hosts, image, network, recipe, reference, stages, testing
+from lab import cleaning, demo, environment, hosts, image, network, recipe, reference, testing
 from lab.console import LabError, announce, complain
 from lab.model import Lab, parse_hosts
 
@@ -71,11 +71,6 @@ def _tool(options: argparse.Namespace) -> None:
     os.execvpe(options.tool, [options.tool, *options.arguments], dict(variables))
 
 
-def _test(options: argparse.Namespace) -> int:
-    stage_names = [*options.stage, *(f"{stages.MOLECULE_PREFIX}{name}" for name in options.scenario)]
-    return testing.run(stage_names, options.keep_going, options.minutes, options.suite)
-
-
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m lab", description="Container hosts, and the commands that use them.")
     commands = parser.add_subparsers(dest="action", required=True, metavar="COMMAND")
@@ -96,13 +91,11 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("--images", metavar="PREFIX", help=f"take the real daemons from upstream's images: {demo.UPSTREAM}, or a mirror of it")
     command.set_defaults(run=lambda options: demo.run(options.images))
 
-    command = commands.add_parser("test", help="run all tests, or some stages of them")
-    command.add_argument("stage", nargs="*", help="lint, unit, sanity, build, contract, molecule, molecule:SCENARIO; default: all")
-    command.add_argument("--suite", choices=stages.SUITES, help="if no stage is named: the stages of `make test` (quick) or `make test-all` (rest)")
-    command.add_argument("--scenario", action="append", default=[], metavar="NAME", help="one Molecule scenario; repeat it")
-    command.add_argument("--keep-going", action="store_true", help="continue with the next stage after a failure")
-    command.add_argument("--minutes", type=int, help="time limit for longer tests: HORAE_KILLS=all, HORAE_FAULTS=all")
-    command.set_defaults(run=_test)
+    command = commands.add_parser("test", help="run all tests, or some packs of them")
+    command.add_argument("pack", nargs="*", help="a pack such as lint or molecule:core, or the set quick or ci; default: all packs")
+    command.add_argument("--keep-going", action="store_true", help="continue with the next pack after a failure")
+    command.add_argument("--minutes", type=float, default=testing.HANG_MINUTES, help="a pack that takes longer fails; default: %(default)s")
+    command.set_defaults(run=lambda options: testing.run(options.pack, options.keep_going, options.minutes))
 
     commands.add_parser("docs", help="write the reference of modules and roles into build/docs").set_defaults(run=lambda _options: reference.run())
 

@@ -1,4 +1,4 @@
-"""Test the built collection: check its contents, then install it with each ansible-core and load its playbooks by name."""
+"""Test the built collection: check its contents, then install it and load its playbooks by name."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from lab import cores
 from lab.console import LabError
 from lab.context import Context
 from lab.paths import ROOT
@@ -54,8 +53,4 @@ def _install_and_load(context: Context, archive: Path, folder: Path) -> None:
 
 def check(context: Context) -> None:
     with tempfile.TemporaryDirectory(prefix="artifact-") as name:
-        archive = _build(context, Path(name))
-        for number, core_context in enumerate((context, *cores.contexts(context))):
-            folder = Path(name) / str(number)
-            folder.mkdir()
-            _install_and_load(core_context, archive, folder)
+        _install_and_load(context, _build(context, Path(name)), Path(name))

@@ -1,4 +1,4 @@
-"""The environment in which a test stage runs."""
+"""The environment in which a pack of tests runs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from typing import IO, Optional
 from lab import watched
 from lab.console import LabError, announce, run
 from lab.paths import ROOT
-from lab.priority import NICENESS
 
 
 @dataclass(frozen=True)
@@ -21,8 +20,6 @@ class Context:
     deadline: float
     # None: print the output directly to the user.
     output: Optional[IO[str]] = None
-    # Run at low priority. The hosts that the stage creates get the same priority (lab/engine.py).
-    background: bool = False
 
     def of(self, bin_folder: Path) -> Context:
         """Return a copy that uses the programs of another environment."""
@@ -39,8 +36,7 @@ class Context:
         self.log(f"$ {' '.join(argv)}")
         program = str(self.bin_folder / argv[0]) if (self.bin_folder / argv[0]).exists() else argv[0]
         environment = {**self.variables, **(extra or {})}
-        priority = ["nice", "-n", str(NICENESS)] if self.background else []
-        return watched.call([*priority, program, *argv[1:]], cwd=cwd, env=environment, deadline=self.deadline, output=self.output)
+        return watched.call([program, *argv[1:]], cwd=cwd, env=environment, deadline=self.deadline, output=self.output)
 
     def call(self, *argv: str, cwd: Path = ROOT, extra: Optional[Mapping[str, str]] = None, quiet: bool = False) -> None:
         if quiet:

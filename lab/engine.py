@@ -44,14 +44,11 @@ def cgroup_driver() -> str:
     return docker("info", "--format", "{{.CgroupDriver}}")
 
 
-def priority_flags(niceness: int, driver: str) -> Sequence[str]:
-    """Return the flags that give a container as much processor time as a process of this niceness. The weights are the kernel's."""
+def weight_flags(driver: str) -> Sequence[str]:
+    """Return the flags that give a container as much processor time as one process."""
     # The driver cgroupfs puts all containers into one cgroup, which has the weight of a single process. On a busy machine, a simulated data node
     # then needed 4 to 6 s to restart instead of 0.5 s. With the driver systemd, containers and logins are in two slices of equal weight.
-    flags = ["--cgroup-parent=/"] if driver == "cgroupfs" else []
-    if niceness > 0:
-        flags.append(f"--cpu-shares={max(2, round(1024 / 1.25**niceness))}")
-    return flags
+    return ["--cgroup-parent=/"] if driver == "cgroupfs" else []
 
 
 def bytecode_flags() -> Sequence[str]:

@@ -12,7 +12,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from lab import cores, dockerd, image, kafka, packages, recipe, venvs
+from lab import dockerd, image, kafka, packages, recipe, releases, venvs
 from lab.console import LabError, announce, run
 from lab.paths import CACHE, ROOT, TOOLS, TOOLS_BIN, locked
 
@@ -30,7 +30,7 @@ TOOL_PACKAGES = {
 PYTHONS = {"bookworm": "3.11", "bullseye": "3.9", "trixie": "3.13"}
 KAFKA = "kafka"
 BROWSER = "browser"
-CORES = "cores"
+HISTORY = "history"
 
 
 def _suitable_python() -> str:
@@ -115,8 +115,8 @@ def _ensure_environments(purpose: str, parts: Collection[str], distro: str) -> N
         with locked("wheels"):
             if not wheels_path(distro).exists():
                 _make_wheels(distro)
-    if CORES in parts:
-        cores.ensure()
+    if HISTORY in parts:
+        releases.ensure()
 
 
 def _ensure_tools(parts: Collection[str]) -> None:

@@ -85,7 +85,7 @@ def _kind(host: Host, image_tag: str) -> str:
 
 def _create(lab: Lab, host: Host, image_tag: str, address: str, authorized: str) -> None:
     name = lab.container(host.name)
-    flags = [*engine.systemd_flags(engine.cgroup_version()), *engine.priority_flags(os.nice(0), engine.cgroup_driver()), *engine.bytecode_flags()]
+    flags = [*engine.systemd_flags(engine.cgroup_version()), *engine.weight_flags(engine.cgroup_driver()), *engine.bytecode_flags()]
     labels = [*_labels(lab), f"--label={LABEL}.host={host.name}", f"--label={LABEL}.kind={_kind(host, image_tag)}"]
     place = [f"--name={name}", f"--hostname={host.name}", f"--network={lab.network}", f"--ip={address}", f"--network-alias={host.name}"]
     engine.docker("create", *place, *labels, *flags, image_tag)

@@ -1,10 +1,10 @@
-"""Count the tests that really ran. The exit code isn't enough: molecule succeeds even if no test ran."""
+"""Count the tests that really ran. The exit code isn't enough: molecule succeeds even if no test ran, and pytest if tests were skipped."""
 
 from __future__ import annotations
 
 import os
 import xml.etree.ElementTree as ElementTree
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
@@ -12,152 +12,107 @@ from typing import Optional
 from lab.paths import ROOT
 
 FOLDER_VARIABLE = "LAB_REPORTS"
-# The file in a stage's reports that lists the tests whose first attempt failed.
-UNSTEADY = "unsteady.txt"
-# Created at the first failure, because a pytest that is ended early writes no report.
-FAILED = "failed"
-# Repeating a failed test shows whether it always fails or was broken by a pause of the machine. Both count as failures.
-RERUN_OPTIONS = "--reruns 1 --reruns-delay 1"
-# The prefix of the only skip reason that is allowed when a scenario runs on real binaries.
+# The file in a pack's reports that lists the tests that pytest has deselected. Its own report omits them.
+DESELECTED = "deselected.txt"
+# The prefix of the only skip reason that is allowed, and only while real daemons run.
 ONLY_SIMULATORS = "only simulators play this"
 # The first words of the traceback that Python's faulthandler prints for the crashed thread.
 CRASHED = "Current thread"
-LAST_WORDS = 15
+LAST_LINES = 15
+# Number of characters kept from the start and from the relevant part of a failure message: assertions about a playbook's output have thousands of lines.
+HEAD, REST = 250, 650
 
 
 @dataclass(frozen=True)
-class Counts:
+class Results:
+    """The tests of one pack. `failed` and `skipped` have one line for each test. Tests that should have run and didn't count as failed."""
+
     passed: int = 0
-    failed: int = 0
-    skipped: int = 0
-
-    def __add__(self, other: Counts) -> Counts:
-        return Counts(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped)
-
-
-@dataclass(frozen=True)
-class Skip:
-    test: str
-    reason: str
+    failed: Sequence[str] = ()
+    skipped: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
 class Outcome:
-    """The result of one stage. `counts` is None for stages without tests, such as a linter."""
+    """The result of one pack. `results` is None for packs without tests, such as a linter. `error`: why its command failed."""
 
-    stage: str
+    pack: str
     seconds: float
-    counts: Optional[Counts]
-    problem: Optional[str] = None
-    skips: Sequence[Skip] = ()
-    # Tests that failed and were repeated, each with the end of its failure message.
-    unsteady: Sequence[str] = ()
-    # The end of the stage's output, if no failed test explains the failure.
-    last_words: Sequence[str] = ()
-    # The time of the whole run ended during this stage, and no test had failed.
-    unfinished: bool = False
+    results: Optional[Results] = None
+    error: Optional[str] = None
+    last_lines: Sequence[str] = ()
+
+    @property
+    def problem(self) -> Optional[str]:
+        if self.error or self.results is None:
+            return self.error
+        if self.results.failed:
+            return f"{len(self.results.failed)} tests failed or didn't run"
+        return None if self.results.passed or self.results.skipped else "not one test ran"
 
     @property
     def verdict(self) -> str:
-        if self.unfinished:
-            return f"skipped: no time left to finish; run: python3 -m lab test {self.stage}"
         return f"FAILED: {self.problem}" if self.problem else "ok"
 
-    @property
-    def failures(self) -> int:
-        """Return the number of failures. A stage that failed without a failed test counts as one."""
-        failed = self.counts.failed if self.counts else 0
-        return failed or (1 if self.problem else 0)
 
-
-def variables(folder: Path, real: bool = False) -> Mapping[str, str]:
-    """Return the environment variables that make every pytest write a report to `folder`, also if molecule starts it.
-    With `real` daemons no test is repeated, because the first attempt has changed the cluster. PYTEST_ADDOPTS can set another number of repetitions.
-    """
-    user_options = os.environ.get("PYTEST_ADDOPTS", "")
-    options = " ".join(filter(None, (user_options, "-p lab.pytest_report", None if real or "--reruns" in user_options else RERUN_OPTIONS)))
+def variables(folder: Path) -> Mapping[str, str]:
+    """Return the environment variables that make every pytest write a report to `folder`, also if molecule starts it."""
     path = os.pathsep.join(filter(None, (str(ROOT), str(ROOT / "tests" / "support" / "counting"), os.environ.get("PYTHONPATH"))))
-    return {FOLDER_VARIABLE: str(folder), "PYTEST_ADDOPTS": options, "PYTHONPATH": path}
+    return {FOLDER_VARIABLE: str(folder), "PYTEST_ADDOPTS": f"{os.environ.get('PYTEST_ADDOPTS', '')} -p lab.pytest_report", "PYTHONPATH": path}
 
 
-def _case(case: ElementTree.Element) -> Counts:
-    kinds = {child.tag for child in case}
-    if kinds & {"failure", "error"}:
-        return Counts(failed=1)
-    return Counts(skipped=1) if "skipped" in kinds else Counts(passed=1)
+def shortened(message: str) -> str:
+    """Shorten a failure message to one line: its start, then the first failed task of a playbook, or else its end."""
+    line = " ".join(message.split())
+    if len(line) <= HEAD + REST:
+        return line
+    failed = line.find("fatal: [")
+    start = failed if failed >= HEAD else len(line) - REST
+    return f"{line[:HEAD]} ... {line[start : start + REST]}"
 
 
-def count(files: Iterable[Path]) -> Counts:
-    total = Counts()
-    for path in files:
-        cases = ElementTree.parse(path).getroot().iter("testcase")
-        # The file contains a repeated test twice. The last result counts.
-        total = sum(({(case.get("classname"), case.get("name")): _case(case) for case in cases}).values(), total)
-    return total
+def read(folder: Path, real_daemons: bool) -> Results:
+    """Read all reports of a pack."""
+    passed, failed, skipped = 0, [], []
+    for case in (case for path in sorted(folder.glob("*.xml")) for case in ElementTree.parse(path).getroot().iter("testcase")):
+        result = next((child for child in case if child.tag in ("failure", "error", "skipped")), None)
+        if result is None:
+            passed += 1
+            continue
+        message = result.get("message") or result.text or ""
+        line = f"{case.get('name')}: {result.tag}: {shortened(message)}"
+        if result.tag == "skipped" and real_daemons and message.startswith(ONLY_SIMULATORS):
+            skipped.append(line)
+        else:
+            failed.append(line)
+    if (folder / DESELECTED).exists():
+        # With xdist, every worker lists them.
+        failed += [f"{test}: deselected" for test in dict.fromkeys((folder / DESELECTED).read_text(encoding="utf-8").splitlines())]
+    return Results(passed, failed, skipped)
 
 
-def skips(files: Iterable[Path]) -> list[Skip]:
-    cases = (case for path in files for case in ElementTree.parse(path).getroot().iter("testcase"))
-    return [Skip(case.get("name", ""), skipped.get("message", "")) for case in cases for skipped in case.iter("skipped")]
-
-
-def unsteady(folder: Path) -> list[str]:
-    path = folder / UNSTEADY
-    return path.read_text(encoding="utf-8").splitlines() if path.exists() else []
-
-
-def last_words(output: str) -> list[str]:
+def last_lines(output: str) -> list[str]:
     """Return the output from the Python crash on, or else the last lines."""
     lines = output.splitlines()
-    first = next((number for number, line in enumerate(lines) if line.startswith(CRASHED)), max(0, len(lines) - LAST_WORDS))
-    return [line[:200] for line in lines[first : first + LAST_WORDS]]
+    first = next((number for number, line in enumerate(lines) if line.startswith(CRASHED)), max(0, len(lines) - LAST_LINES))
+    return [line[:200] for line in lines[first : first + LAST_LINES]]
 
 
-def left_out(skipped: Iterable[Skip], real: bool) -> list[Skip]:
-    """Return the skipped tests that should have run. With real binaries, tests for simulators only may be skipped."""
-    return [skip for skip in skipped if not (real and skip.reason.startswith(ONLY_SIMULATORS))]
-
-
-def judge(
-    stage: str,
-    seconds: float,
-    counts: Optional[Counts],
-    problem: Optional[str],
-    skipped: Sequence[Skip] = (),
-    wrong: Sequence[Skip] = (),
-    unsteady: Sequence[str] = (),
-) -> Outcome:
-    """Return the outcome of a stage. `wrong`: skipped tests that should have run. `unsteady`: tests whose first attempt failed, which counts as a failure."""
-    if problem is None and counts is not None:
-        if counts.failed:
-            problem = f"{counts.failed} tests failed"
-        elif not counts.passed:
-            problem = "not one test ran"
-        elif unsteady:
-            problem = f"{len(unsteady)} tests failed at first"
-        elif wrong:
-            problem = f"{len(wrong)} tests were skipped that have to run"
-    return Outcome(stage, seconds, counts, problem, skipped, unsteady)
-
-
-def table(outcomes: Sequence[Outcome], not_run: Mapping[str, str]) -> str:
-    """Format the results as a table. `not_run` maps each stage that didn't run to the reason, or to "" after a failure."""
-    width = max([len("stage"), *(len(outcome.stage) for outcome in outcomes), *map(len, not_run)])
-    lines = [f"{'stage':{width}}  {'time':>7} {'passed':>7} {'failed':>7} {'skipped':>8}"]
+def table(outcomes: Sequence[Outcome], not_run: Sequence[str]) -> str:
+    """Format the results as a table. The reasons come last, because long logs are often cut to their end."""
+    width = max(len(name) for name in ("pack", *(outcome.pack for outcome in outcomes), *not_run))
+    rows, reasons = [f"{'pack':{width}}  {'time':>7} {'passed':>7} {'failed':>7} {'skipped':>8}"], []
     for outcome in outcomes:
-        counts = outcome.counts
-        cells = ("-", "-", "-") if counts is None else (str(counts.passed), str(counts.failed), str(counts.skipped))
-        lines.append(f"{outcome.stage:{width}}  {outcome.seconds:>5.0f} s {cells[0]:>7} {cells[1]:>7} {cells[2]:>8}  {outcome.verdict}")
-    lines += [f"{stage:{width}}  not run{reason and ': '}{reason}" for stage, reason in not_run.items()]
-    lines += [f"skipped in {outcome.stage}: {skip.test}: {skip.reason}" for outcome in outcomes for skip in outcome.skips]
-    lines += [f"last words of {outcome.stage}: {line}" for outcome in outcomes for line in outcome.last_words]
-    # Print these last, because long logs are often cut to their end.
-    lines += [f"failed at first in {outcome.stage}: {line}" for outcome in outcomes for line in outcome.unsteady]
-    return "\n".join(lines)
+        results = outcome.results or Results()
+        cells = (results.passed, len(results.failed), len(results.skipped)) if outcome.results else "---"
+        rows.append(f"{outcome.pack:{width}}  {outcome.seconds:>5.0f} s {cells[0]:>7} {cells[1]:>7} {cells[2]:>8}  {outcome.verdict}")
+        failures = results.failed or (outcome.last_lines if outcome.problem else ())
+        reasons += [f"in {outcome.pack}: {line}" for line in (*results.skipped, *failures)]
+    return "\n".join([*rows, *(f"{pack:{width}}  not run" for pack in not_run), *reasons])
 
 
-def closing_line(outcomes: Sequence[Outcome], omitted: int = 0) -> str:
-    """Return the summary line. `omitted`: number of stages left out on a slow machine. They count as skipped, so that the line shows that tests are missing."""
-    omitted += sum(outcome.unfinished for outcome in outcomes)
-    total = sum((outcome.counts for outcome in outcomes if outcome.counts), Counts())
-    return f"{total.passed} passed, {sum(outcome.failures for outcome in outcomes)} failed, {total.skipped + omitted} skipped"
+def closing_line(outcomes: Sequence[Outcome]) -> str:
+    """Return the summary line. A pack that failed without a failed test counts as one failure."""
+    results = [outcome.results or Results() for outcome in outcomes]
+    failed = sum(len(result.failed) or bool(outcome.problem) for outcome, result in zip(outcomes, results))
+    return f"{sum(result.passed for result in results)} passed, {failed} failed, {sum(len(result.skipped) for result in results)} skipped"

@@ -7,7 +7,6 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from lab import cores
 from lab.console import LabError
 from lab.context import Context
 from lab.paths import CACHE, ROOT
@@ -50,10 +49,7 @@ def check(context: Context) -> None:
             context.call("ansible-test", "sanity", *options, cwd=copy, extra={"HOME": str(HOME)})
         finally:
             for report in (copy / "tests" / "output" / "junit").glob("*.xml"):
-                # The reports of all ansible-core versions have the same names.
-                shutil.copy(report, context.reports / f"{context.bin_folder.parent.name}-{report.name}")
-
-
-def check_other_cores(context: Context) -> None:
-    for core_context in cores.contexts(context):
-        check(core_context)
+                # Checks such as pslint find no file of their language.
+                if "No tests applicable." not in report.read_text():
+                    # The reports of all ansible-core versions have the same names.
+                    shutil.copy(report, context.reports / f"{context.bin_folder.parent.name}-{report.name}")

@@ -1,30 +1,30 @@
-"""Run the tests: install the requirements, run the stages, print a table and a summary line."""
+"""Run packs of tests: install their requirements, run them, print a table and a summary line."""
 
 from __future__ import annotations
 
-import os
 import shutil
 import signal
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 from types import FrameType
 from typing import IO, Optional
 
-from lab import binaries, engine, environment, hosts, priority, reports, stages, watched
+from lab import binaries, engine, environment, hosts, packs, reports, watched
 from lab.console import LabError, announce
 from lab.context import Context
 from lab.paths import ROOT
 
 REPORTS = ROOT / "build" / "reports"
 BYTECODE = ROOT / "build" / "code" / "hosts"
-# The time limit of one run. The variable can set an earlier end, in seconds since 1970, so that several runs share a limit.
-MINUTES = 68
-DEADLINE_VARIABLE = "LAB_DEADLINE"
+# A pack that runs longer is taken to hang, and fails. The longest needs less than 25 minutes on 2 cores.
+HANG_MINUTES = 45
+# A third pack would starve the others: on a slow machine an idle cluster takes half a processor.
+PACKS_AT_ONCE = 2
 _BUILDING = threading.Lock()
 
 
@@ -42,139 +42,69 @@ def _handle_signals() -> None:
         signal.signal(signal.SIGHUP, _interrupt)
 
 
-def _fresh_folder(stage: stages.Stage) -> Path:
-    folder = REPORTS / stage.name.replace(":", "-")
+def _run_pack(pack: packs.Pack, bin_folder: Path, minutes: float, output: Optional[IO[str]] = None) -> reports.Outcome:
+    started = time.monotonic()
+    folder = REPORTS / pack.name.replace(":", "-")
     if folder.exists():
         shutil.rmtree(folder)
     folder.mkdir(parents=True)
-    return folder
-
-
-def _run(stage: stages.Stage, bin_folder: Path, total_deadline: float, output: Optional[IO[str]] = None) -> reports.Outcome:
-    started = time.monotonic()
-    folder = _fresh_folder(stage)
-    problem, real, unfinished = None, False, False
+    BYTECODE.mkdir(parents=True, exist_ok=True)
+    error, real_daemons = None, False
     try:
         with _BUILDING:
-            binary_paths = binaries.ensure(str(bin_folder / "python")) if stage.binaries else {}
-        real = bool(binary_paths)
-        BYTECODE.mkdir(parents=True, exist_ok=True)
-        variables = {**environment.variables(bin_folder), **binary_paths, **reports.variables(folder, real), engine.BYTECODE_VARIABLE: str(BYTECODE)}
-        stage.run(Context(bin_folder, variables, folder, min(started + stage.deadline, total_deadline), output, background=stage.beside))
-    except LabError as error:
-        problem = str(error)
-        # A stage that is still within its own limit isn't at fault if the time of the whole run ends.
-        unfinished = isinstance(error, watched.OutOfTime) and stage.skippable and total_deadline < started + stage.deadline
+            binary_paths = binaries.ensure(str(bin_folder / "python")) if pack.uses_daemons else {}
+        real_daemons = bool(binary_paths)
+        variables = {**environment.variables(bin_folder), **binary_paths, **reports.variables(folder), engine.BYTECODE_VARIABLE: str(BYTECODE)}
+        pack.run(Context(bin_folder, variables, folder, started + 60 * minutes, output))
+    except LabError as failure:
+        error = str(failure)
     finally:
-        if stage.lab is not None and stage.lab.folder.exists():
-            hosts.down(stage.lab)
-    counts = reports.count(folder.glob("*.xml")) if stage.tests else None
-    if unfinished and not (counts and counts.failed) and not (folder / reports.FAILED).exists():
-        return reports.Outcome(stage.name, time.monotonic() - started, None, unfinished=True)
-    skipped = reports.skips(folder.glob("*.xml"))
-    forbidden_skips = reports.left_out(skipped, real) if stage.forbids_skips else []
-    return reports.judge(stage.name, time.monotonic() - started, counts, problem, skipped, forbidden_skips, reports.unsteady(folder))
+        if pack.lab is not None and pack.lab.folder.exists():
+            hosts.down(pack.lab)
+    results = reports.read(folder, real_daemons) if pack.has_reports else None
+    return reports.Outcome(pack.name, time.monotonic() - started, results, error)
 
 
-def _run_buffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
-    """Run a stage and print its output when it ends, because another stage runs beside it."""
+def _run_buffered(pack: packs.Pack, bin_folder: Path, minutes: float) -> reports.Outcome:
+    """Run a pack and print its output when it ends, because another pack may run beside it."""
+    announce(f"=== {pack.name} starts; its output follows when it ends")
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
-        outcome = _run(stage, bin_folder, total_deadline, output)
+        outcome = _run_pack(pack, bin_folder, minutes, output)
         output.seek(0)
         text = output.read()
-    announce(f"\n=== {stage.name}\n{text}=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
-    explained = not outcome.problem or outcome.unsteady or (outcome.counts and outcome.counts.failed)
-    return outcome if explained else replace(outcome, last_words=reports.last_words(text))
+    announce(f"\n=== {pack.name}\n{text}=== {pack.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
+    return replace(outcome, last_lines=reports.last_lines(text))
 
 
-def _run_unbuffered(stage: stages.Stage, bin_folder: Path, total_deadline: float) -> reports.Outcome:
-    announce(f"\n=== {stage.name}")
-    outcome = _run(stage, bin_folder, total_deadline)
-    announce(f"=== {stage.name}: {outcome.verdict} ({outcome.seconds:.0f} s)")
-    return outcome
-
-
-class Queue:
-    """Waiting stages, in the order in which they start. `deadline`: when all stages must have ended."""
-
-    def __init__(self, waiting: Sequence[stages.Stage], deadline: float) -> None:
-        self._waiting = list(waiting)
-        self._deadline = deadline
-        self._taking = threading.Lock()
-        # Maps each stage that was left out to the reason.
-        self.omitted: dict[str, str] = {}
-
-    def take(self) -> Optional[stages.Stage]:
-        """Return the next stage for which enough time is left, or None. Record the reason for each stage that is left out."""
-        with self._taking:
-            while self._waiting:
-                stage = self._waiting.pop(0)
-                seconds_left = self._deadline - time.monotonic()
-                if not stage.min_seconds_left or stage.min_seconds_left <= seconds_left:
-                    return stage
-                self.omitted[stage.name] = (
-                    f"{seconds_left / 60:.0f} min were left, and it needs {stage.min_seconds_left / 60:.0f}; run: python3 -m lab test {stage.name}"
-                )
-            return None
-
-
-def _in_lanes(
-    selection: Sequence[stages.Stage], run_one: Callable[[stages.Stage], reports.Outcome], keep_going: bool, deadline: float
-) -> tuple[list[reports.Outcome], Mapping[str, str]]:
-    """Run two stages at a time: a stage that measures, and another at low priority.
-    Return the outcomes in the order in which the stages ended, and the stages left out with the reasons.
-    Don't add a third: on a slow machine an idle cluster takes half a processor, and three clusters leave no time for the playbooks.
-    After a failure no further stage starts, unless `keep_going` is set.
-    """
-    measuring = Queue([stage for stage in selection if not stage.beside], deadline)
-    others = Queue(
-        sorted((stage for stage in selection if stage.beside), key=lambda stage: (not stage.first, bool(stage.min_seconds_left), not stage.long)), deadline
-    )
+def _run_all(selection: Sequence[packs.Pack], bin_folder: Path, minutes: float, keep_going: bool) -> list[reports.Outcome]:
+    """Run the packs that can share the machine, then the others one at a time. After a failure no further pack starts, unless `keep_going` is set."""
     outcomes: list[reports.Outcome] = []
-    announce(f"running in parallel; the output of each stage follows when it ends: {', '.join(stage.name for stage in selection)}")
 
-    def must_stop() -> bool:
-        return watched.stopped.is_set() or not keep_going and any(outcome.problem for outcome in outcomes)
+    def run_unless_stopped(pack: packs.Pack) -> None:
+        if not watched.stopped.is_set() and (keep_going or not any(outcome.problem for outcome in outcomes)):
+            outcomes.append(_run_buffered(pack, bin_folder, minutes))
 
-    def lane(*queues: Queue) -> None:
-        while not must_stop() and (stage := next(filter(None, (queue.take() for queue in queues)), None)):
-            outcomes.append(run_one(stage))
-
-    with ThreadPoolExecutor(2) as pool:
-        lanes = [pool.submit(lane, measuring, others), pool.submit(lane, others)]
+    with ThreadPoolExecutor(PACKS_AT_ONCE) as pool:
         try:
-            for future in lanes:
-                future.result()
+            list(pool.map(run_unless_stopped, [pack for pack in selection if not pack.alone]))
         except BaseException:
             watched.stopped.set()
             raise
-    return outcomes, {**measuring.omitted, **others.omitted}
+    for pack in selection:
+        if pack.alone:
+            run_unless_stopped(pack)
+    return outcomes
 
 
-def run(stage_names: Sequence[str], keep_going: bool, minutes: Optional[int] = None, suite: Optional[str] = None) -> int:
-    """Run the tests. `minutes`: the time limit for all stages together and for each of them, for longer runs than usual."""
+def run(names: Sequence[str], keep_going: bool, minutes: float = HANG_MINUTES) -> int:
+    """Run the packs with these names and return the exit code. `minutes`: the time limit of each pack."""
     _handle_signals()
-    shared_seconds = float(os.environ.get(DEADLINE_VARIABLE) or "inf") - time.time()
-    deadline = time.monotonic() + min(60 * (minutes or MINUTES), shared_seconds)
-    selection = stages.select(stages.every_stage(), stage_names, suite)
-    if minutes:
-        selection = [replace(stage, deadline=60 * minutes) for stage in selection]
-    unable = {stage.name: stage.unable for stage in selection if stage.unable}
-    selection = [stage for stage in selection if not stage.unable]
-    if stage_names or minutes:
-        selection = [replace(stage, min_seconds_left=0, skippable=False) for stage in selection]
+    selection = packs.select(packs.every_pack(), names)
     started = time.monotonic()
-    bin_folder = environment.ensure("test", {part for stage in selection for part in stage.needs})
-    outcomes = [reports.Outcome("setup", time.monotonic() - started, None)]
-    omitted: Mapping[str, str] = {}
-    if len(selection) > 1:
-        with priority.niceness_counts():
-            stage_outcomes, omitted = _in_lanes(selection, lambda stage: _run_buffered(stage, bin_folder, deadline), keep_going, deadline)
-        outcomes += stage_outcomes
-    else:
-        outcomes += [_run_unbuffered(stage, bin_folder, deadline) for stage in selection]
-    finished_stages = {outcome.stage for outcome in outcomes}
-    not_started = {stage.name: omitted.get(stage.name, "") for stage in selection if stage.name not in finished_stages}
-    announce("\n" + reports.table(outcomes, {**unable, **not_started}))
-    announce(reports.closing_line(outcomes, len(omitted) + len(unable)))
+    bin_folder = environment.ensure("test", {part for pack in selection for part in pack.needs})
+    outcomes = [reports.Outcome("setup", time.monotonic() - started)]
+    outcomes += _run_all(selection, bin_folder, minutes, keep_going) if len(selection) > 1 else [_run_pack(selection[0], bin_folder, minutes)]
+    finished = {outcome.pack for outcome in outcomes}
+    announce("\n" + reports.table(outcomes, [pack.name for pack in selection if pack.name not in finished]))
+    announce(reports.closing_line(outcomes))
     return 1 if any(outcome.problem for outcome in outcomes) else 0

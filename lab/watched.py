@@ -22,10 +22,6 @@ POLL_SECONDS = 1.0
 stopped = threading.Event()
 
 
-class OutOfTime(LabError):
-    """The command was ended because its time was over."""
-
-
 def parse_stat(text: str) -> Optional[tuple[int, str]]:
     """Return the parent and the start time; None for a zombie. The process name is in parentheses and may itself contain parentheses."""
     fields = text.rsplit(")", 1)[1].split()
@@ -91,7 +87,7 @@ def call(argv: Sequence[str], *, cwd: Path, env: Mapping[str, str], deadline: fl
                 return process.wait(max(0.0, min(POLL_SECONDS, deadline - time.monotonic())))
         if stopped.is_set():
             raise LabError(f"{Path(argv[0]).name} was stopped with everything else")
-        raise OutOfTime(f"its time was over while {Path(argv[0]).name} ran")
+        raise LabError(f"its time was over while {Path(argv[0]).name} ran")
     finally:
         if process.poll() is None:
             end(process)

@@ -17,16 +17,6 @@ from tests.support.inventory import hostvars
 FAILED = pytest.StashKey[bool]()
 
 
-def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "only_with(variable): deselected unless this variable is set, so that all scenarios together end within an hour")
-
-
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    deselected = [item for item in items if any(not os.environ.get(mark.args[0]) for mark in item.iter_markers("only_with"))]
-    items[:] = [item for item in items if item not in deselected]
-    config.hook.pytest_deselected(items=deselected)
-
-
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]  # noqa: ARG001 (pytest defines the signature)

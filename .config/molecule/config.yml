@@ -3,6 +3,13 @@
 prerun: false # else molecule installs a copy of the collection, and that copy is what gets tested
 driver:
   name: default
+platforms:
+  - {name: meta1, groups: [horaemeta]}
+  - {name: meta2, groups: [horaemeta]}
+  - {name: meta3, groups: [horaemeta]}
+  - {name: db1, groups: [horaedb]}
+  - {name: db2, groups: [horaedb]}
+  - {name: db3, groups: [horaedb]}
 provisioner:
   name: ansible
   env:
@@ -27,11 +34,5 @@ scenario:
     - converge
   destroy_sequence:
     - destroy
-  test_sequence:
-    - destroy
-    - syntax
-    - create
-    - converge
-    - idempotence
-    - verify
-    - destroy
+  # In most scenarios the tests deploy the hosts.
+  test_sequence: [destroy, create, verify, destroy]

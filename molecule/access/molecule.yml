@@ -7,9 +7,3 @@ platforms:
   - {name: db1, groups: [horaedb]}
   - {name: db2, groups: [horaedb]}
   - {name: spare}
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

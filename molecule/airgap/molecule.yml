@@ -7,9 +7,3 @@ provisioner:
     group_vars:
       all:
         horaemeta_default_cluster_node_count: 1
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

@@ -1,20 +1,3 @@
 ---
-# Every variable of the roles horaemeta and horaedb gets a new value on a running cluster. The tests deploy it.
-platforms:
-  - {name: meta1, groups: [horaemeta]}
-  - {name: meta2, groups: [horaemeta]}
-  - {name: meta3, groups: [horaemeta]}
-  - {name: db1, groups: [horaedb]}
-  - {name: db2, groups: [horaedb]}
-  - {name: db3, groups: [horaedb]}
-provisioner:
-  inventory:
-    group_vars:
-      all:
-        horaemeta_default_cluster_node_count: 3
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy
+# The variables of a running cluster get new values, with site.yml or move.yml. The tests deploy it.
+scenario: {name: changes}

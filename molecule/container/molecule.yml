@@ -14,9 +14,3 @@ provisioner:
         horaedb_users: {tester: canary-of-the-user}
         horaedb_cluster_registry_username: tester
         horaedb_cluster_registry_password: canary-of-the-registry
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

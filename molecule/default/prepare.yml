@@ -15,5 +15,5 @@
     - name: Run the tests that need fresh hosts
       ansible.builtin.command:
         chdir: "{{ molecule_scenario_directory }}"
-        cmd: "{{ ansible_playbook_python | quote }} -m pytest -p no:cacheprovider --quiet -k fresh fresh"
+        cmd: "{{ ansible_playbook_python | quote }} -m pytest -p no:cacheprovider --quiet fresh"
       changed_when: false

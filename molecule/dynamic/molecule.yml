@@ -10,9 +10,3 @@ provisioner:
     group_vars:
       all:
         horaemeta_topology_type: dynamic
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

@@ -9,9 +9,3 @@ platforms:
   - {name: db3, groups: [horaedb]}
   - {name: spare}
   - {name: nopy, without_python: true}
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

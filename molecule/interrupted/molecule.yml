@@ -6,9 +6,3 @@ platforms:
   - {name: meta3, groups: [horaemeta]}
   - {name: db1, groups: [horaedb]}
   - {name: db2, groups: [horaedb]}
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

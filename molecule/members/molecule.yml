@@ -8,9 +8,3 @@ platforms:
   - {name: db2, groups: [horaedb]}
   - {name: spare}
   - {name: spare2}
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

@@ -1,20 +1,3 @@
 ---
 # All operations on a cluster while clients write and read. The tests deploy the cluster.
-platforms:
-  - {name: meta1, groups: [horaemeta]}
-  - {name: meta2, groups: [horaemeta]}
-  - {name: meta3, groups: [horaemeta]}
-  - {name: db1, groups: [horaedb]}
-  - {name: db2, groups: [horaedb]}
-  - {name: db3, groups: [horaedb]}
-provisioner:
-  inventory:
-    group_vars:
-      all:
-        horaemeta_default_cluster_node_count: 3
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy
+scenario: {name: operations}

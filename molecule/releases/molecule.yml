@@ -3,9 +3,4 @@
 platforms:
   - {name: release-0-4-0}
   - {name: release-0-5-0}
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy
+  - {name: release-0-5-0-access}

@@ -6,9 +6,3 @@ platforms:
   - {name: keeper3, groups: [tsdb_meta]}
   - {name: store1, groups: [tsdb_data]}
   - {name: store2, groups: [tsdb_data]}
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

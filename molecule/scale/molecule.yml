@@ -11,9 +11,3 @@ provisioner:
     group_vars:
       all:
         horaemeta_topology_type: dynamic
-scenario:
-  test_sequence:
-    - destroy
-    - create
-    - verify
-    - destroy

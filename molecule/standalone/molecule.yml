@@ -16,3 +16,5 @@ provisioner:
         horaedb_settings: {limiter: {write_block_list: ["key_secret=canary-in-the-file"]}}
         horaedb_cluster_registry_username: tester
         horaedb_cluster_registry_password: canary-of-the-registry
+scenario:
+  test_sequence: [destroy, syntax, create, converge, idempotence, verify, destroy]

@@ -59,9 +59,8 @@ for node in %(nodes)s; do curl -fsS -X POST http://$node:5440/debug/flush_memtab
 for node in %(nodes)s; do sql $node "SELECT value FROM %(table)s"; done
 """
 
-
-# The prefix for commands that must run as they would for an operator, with priority over other processes. Without root, nice only prints a warning.
-FIRST = ("env", "HORAE_COLLECTS_GARBAGE=1", "nice", "-n", "-10")
+# Priority over other processes. Without root, nice only prints a warning.
+FIRST = ("nice", "-n", "-10")
 
 
 class Floor:

@@ -8,23 +8,26 @@ import os
 from collections.abc import Callable, Iterator
 from typing import Any
 
+import pytest
+
+from lab.reports import ONLY_SIMULATORS
 from tests.support import machines, programs
 from tests.support.cluster import Cluster
 from tests.support.keys import FOLDER, Keys
 from tests.support.traffic import Refused, get, post
 
-# The share of elections that hang, in scenarios with simulators that must tolerate it. With 0 none hangs at random, but the slow tests run.
-VARIABLE = "HORAE_HANGS"
-CHANCE = "" if os.environ.get(VARIABLE) == "0" else os.environ.get(VARIABLE, "")
+# The share of elections that hang. The scenario random-hangs sets it.
+CHANCE = os.environ.get("HORAE_HANGS", "")
 _NEXT = "/var/lib/horaemeta/simulator"
 CURES = FOLDER + "cures/"
 
 
-def set_chance(on: Callable[[str], Any], cluster: Cluster, chance: str = CHANCE) -> None:
-    """Set the share of elections that hang from now on; by default none. This needs simulators."""
-    assert not chance or programs.is_simulator(programs.given()[programs.META]), "%s needs the simulators" % VARIABLE
+def set_chance(on: Callable[[str], Any], cluster: Cluster) -> None:
+    """Make the share CHANCE of the elections hang from now on."""
+    if CHANCE and not programs.is_simulator(programs.given()[programs.META]):
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
     for host in cluster.members:
-        on(host).check_output("mkdir -p %s && printf %%s %s > %s" % (os.path.dirname(machines.CHANCE), chance or "0", machines.CHANCE))
+        on(host).check_output("mkdir -p %s && printf %%s %s > %s" % (os.path.dirname(machines.CHANCE), CHANCE or "0", machines.CHANCE))
 
 
 class Hangs:
@@ -63,7 +66,7 @@ class Hangs:
         assert len(hosts) - len(not_elected) >= (least or len(hosts)), "there was no election of %s, so this proves nothing" % not_elected
         cured = {cure["member"] for cure in recorded_cures}
         elected = set(hosts) - set(not_elected)
-        assert elected - {restarted} <= cured <= elected or CHANCE, (recorded_cures, not_elected)
+        assert elected - {restarted} <= cured <= elected, (recorded_cures, not_elected)
 
     def elect(self, host: str) -> None:
         """Move the leadership to this member without waiting for the result."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import random
 import signal
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
@@ -12,13 +11,9 @@ from tests.support.cluster import Cluster, until
 from tests.support.playbook import Run
 from tests.support.services import process
 
-# The number of tasks of each playbook at which a run is killed, or `all`.
-VARIABLE = "HORAE_KILLS"
-SEED = 2026
 # Seconds into a task: while the module is sent, while the binary is sent, and while the module waits for the daemon.
 MOMENTS = (0.0, 0.5, 1.5)
 LONG_TASKS = ("desired state]", ": Restart the member]", ": Restart the data node]", "test it and release the lock")
-LOCKS = "Validate the cluster]"
 # These tasks contact no host, so a kill there has the same effect as one at the start of the next task.
 CONTROLLER_TASKS = (
     "Validating arguments",
@@ -134,34 +129,21 @@ def at_every_task(start: Start, play: str = "") -> Iterator[str]:
     raise AssertionError("%d runs, and there is still something to do" % MAX_TASKS)
 
 
-def at_some_tasks(start: Start, numbers: Sequence[int]) -> Iterator[str]:
-    """Start a run for each of these tasks and kill it there. Stops early if a run has fewer tasks and completes."""
-    rng = random.Random(SEED)
-    for number in numbers:
-        moment = rng.choice(MOMENTS)
+def once_at_every_task(start: Start) -> Iterator[str]:
+    """Like at_every_task, but with only one of the moments for each task."""
+    for number in range(1, MAX_TASKS):
+        moment = MOMENTS[number % len(MOMENTS)]
         run = start(at_task(number), moment)
         if run.rc == 0:
             return
-        yield "task %d, %s + %g s" % (number, killed_at(run), moment)
+        yield "%s + %g s" % (killed_at(run), moment)
+    raise AssertionError("%d runs, and there is still something to do" % MAX_TASKS)
 
 
 def killed_at(run: Run) -> str:
     """Return the task or play at which the run was killed. Fails if it ended in another way."""
     assert run.rc == -signal.SIGKILL, run.output
     return run.output.splitlines()[-1].rstrip("*").rstrip()
-
-
-def select_tasks(output: str, default: int, environment: Mapping[str, str] = os.environ) -> list[int]:
-    """Select the numbers of the tasks at which to kill, from the output of a complete run. The selection is the same each time."""
-    count = environment.get(VARIABLE) or str(default)
-    if count == "all":
-        # The output may come from check mode, which has fewer tasks. at_some_tasks stops when there are no more.
-        return list(range(1, MAX_TASKS + 1))
-    tasks = [line for line in output.splitlines() if contacts_a_host(line)]
-    # A run that is killed before it has the lock leaves neither a lock nor a journal entry.
-    first = next((number for number, task in enumerate(tasks, 2) if LOCKS in task), 1)
-    numbers = range(first, len(tasks) + 1)
-    return sorted(random.Random("%d %d" % (SEED, len(tasks))).sample(numbers, min(int(count), len(numbers))))
 
 
 def daemons(

@@ -8,14 +8,14 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from tests.support import playbook, services
-from tests.support.kills import Sequences
+from tests.support.kills import Sequences, once_at_every_task
 from tests.support.playbook import Run
 from tests.support.services import Process
 from tests.support.site import Site, Variables
 
 # Maps (inventory host, unit) to the unit's process.
 Processes = Mapping[tuple[str, str], Process]
-# This limit is only meant to end a playbook that hangs. On a slow machine, at low priority, a roll of six hosts can take seven minutes.
+# This limit is only meant to end a playbook that hangs. On a slow and busy machine, a roll of six hosts can take seven minutes.
 TIMEOUT = 900
 # Playbooks that don't apply changes of the inventory.
 READ_ONLY = ("status", "preflight", "plan", "report")
@@ -27,7 +27,7 @@ class Operator:
     def __init__(self, site: Site) -> None:
         self._site = site
         self._kept: dict[str, object] = {}
-        self._outputs: dict[tuple[str, ...], str] = {}
+        self.succeeded: set[str] = set()
 
     def renamed(self, names: Mapping[str, str]) -> Operator:
         """Return an operator whose inventory has other names for some hosts."""
@@ -54,13 +54,8 @@ class Operator:
         print("%s.yml %s: rc %d after %.1f s\n%s" % (name, arguments, run.rc, run.seconds, run.output))
         if run.rc == 0 and "--check" not in arguments:
             self._kept.update(changes if name not in READ_ONLY else {})
-            command = _command(name, arguments, extra)
-            self._outputs[command] = min(self._outputs.get(command, run.output), run.output, key=_task_count)
+            self.succeeded.add(name)
         return run
-
-    def shortest_output(self, name: str, *arguments: str, extra: Variables | None = None) -> str | None:
-        """Return the output of the successful run with the fewest tasks: these tasks occur in every run."""
-        return self._outputs.get(_command(name, arguments, extra))
 
     def done(self, name: str, *arguments: str, **more: Any) -> Run:
         """Run a playbook that must succeed."""
@@ -74,6 +69,19 @@ class Operator:
             run = self.run(name, *arguments, watch=Sequences({moment: words}).watch(), **more)
             assert run.rc == -signal.SIGKILL, "the run wasn't killed %s:\n%s" % (moment, run.output)
 
+    def killed_at_every_task(self, name: str, *arguments: str, after_each: Callable[[], object] = lambda: None, **more: Any) -> None:
+        """Kill one run at each task, until a run completes. Each run starts with the state that the previous one left."""
+
+        def start(kill_at: Callable[[str], bool], kill_after: float) -> Run:
+            return self.run(name, *arguments, watch=kill_at, kill_after=kill_after, **more)
+
+        kill_points = []
+        for kill_point in once_at_every_task(start):
+            kill_points.append(kill_point)
+            after_each()
+        print("%s: killed at\n%s" % (name, "\n".join(kill_points)))
+        assert len(kill_points) >= 5, kill_points
+
     def refused(self, name: str, *arguments: str, expect: tuple[str, ...] = (), **more: Any) -> Run:
         """Run a playbook that must fail. One line of the output must contain all these words, and there must be no traceback."""
         run = self.run(name, *arguments, **more)
@@ -81,15 +89,6 @@ class Operator:
         assert "Traceback" not in run.output, run.output
         assert any(all(word in line for word in expect) for line in run.output.splitlines()), "no line contains %s:\n%s" % (expect, run.output)
         return run
-
-
-def _task_count(output: str) -> int:
-    return output.count("\nTASK [")
-
-
-def _command(name: str, arguments: tuple[str, ...], extra: Variables | None) -> tuple[str, ...]:
-    """Return the arguments that determine the tasks of a run."""
-    return (name, *arguments, str((extra or {}).get("horaedb_downtime")))
 
 
 def once(*words: str, do: Callable[[], object]) -> Callable[[str], bool]:

@@ -63,6 +63,24 @@ def rows(cluster: Cluster) -> Rows:
     return written
 
 
+def test_a_cluster_with_tags_is_operated_without_its_registry(operator, cluster, rows, public_registry, first_images, on):
+    """The digest that each tag had last is used, with a warning."""
+    operator.done("site", **registry.variables({name: by_tag(reference) for name, reference in first_images.references.items()}))
+    public_registry.stop()
+    try:
+        for name in ("stop", "start", "restart", "backup"):
+            operator.done(name)
+        on("one").check_output("systemctl stop horaemeta && rm -rf /var/lib/horaemeta/*")
+        operator.done("restore", extra={"horaemeta_restore_from": "newest"})
+        run = operator.done("site")
+    finally:
+        public_registry.start()
+    assert run.changed == 0 and "[artifact.source]" in run.output
+    cluster.assert_whole()
+    rows.assert_kept()
+    operator.done("site", **registry.variables(first_images.references))
+
+
 def no_such_digest(_registry: Registry, _images: Any, reference: str) -> str:
     return reference[:-8] + "00000000"
 

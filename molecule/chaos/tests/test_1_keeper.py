@@ -66,10 +66,9 @@ FAULTS: dict[str, tuple[Fault, set[str]]] = {
     "power failure of a data node": (power_off_node, {"db1"}),
     "SIGKILL of two data nodes within 3 s": (kill_two_nodes, {"db2", "db3"}),
 }
-CASES = [pytest.param(fault_name, marks=[] if number == 0 else pytest.mark.only_with("HORAE_FAULTS")) for number, fault_name in enumerate(FAULTS)]
 
 
-@pytest.mark.parametrize("fault_name", CASES)
+@pytest.mark.parametrize("fault_name", FAULTS)
 def test_an_absent_node_keeps_its_shards(
     cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, fault_name: str
 ) -> None:
@@ -85,7 +84,7 @@ def test_an_absent_node_keeps_its_shards(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.parametrize("fault_name", [case for case in CASES if FAULTS[str(case.values[0])][1]])
+@pytest.mark.parametrize("fault_name", [name for name, (_fault, hosts) in FAULTS.items() if hosts])
 def test_without_keepers_an_absent_node_loses_its_shards(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, fault_name: str
 ) -> None:
@@ -152,7 +151,6 @@ def test_a_disconnected_leader_drops_no_shards(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.only_with("HORAE_FAULTS")
 def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
     """Control case: if the shards survived without the keepers, the test above would prove nothing."""
     view = cluster.assert_whole(30)

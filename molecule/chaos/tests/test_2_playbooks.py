@@ -7,8 +7,6 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from tests.support import programs
 from tests.support.cluster import Cluster, pass_time, until
 from tests.support.keys import Keys
@@ -30,7 +28,6 @@ def restarted_hosts(before: Processes, after: Processes, unit: str) -> set[str]:
     return {host for host, name in before if name == unit and before[host, name].pid != after[host, name].pid}
 
 
-@pytest.mark.only_with("HORAE_FAULTS")
 def test_a_rolling_restart_stops_when_another_daemon_fails(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
@@ -59,7 +56,6 @@ def test_a_rolling_restart_stops_when_another_daemon_fails(
     assert keys.journal()[-1]["result"] == "failed"
 
 
-@pytest.mark.only_with("HORAE_FAULTS")
 def test_a_rolling_restart_waits_for_an_unreachable_member(
     operator: Operator, cluster: Cluster, load: Load, machines: Machines, running: Callable[[], Processes]
 ) -> None:
@@ -79,7 +75,6 @@ def test_a_rolling_restart_waits_for_an_unreachable_member(
     assert cluster.assert_whole() == view
 
 
-@pytest.mark.only_with("HORAE_FAULTS")
 def test_a_killed_proxy_and_wrong_clocks_are_harmless(
     operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines
 ) -> None:

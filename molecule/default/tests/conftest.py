@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -36,16 +36,14 @@ class Operator:
         self._site = site
         self._kept: dict[str, object] = {}
 
-    def run(
-        self, *arguments: str, hosts: Mapping[str, Variables] | None = None, prefix: Sequence[str] = (), path: str = "site.yml", **changes: object
-    ) -> Run:
-        run = self._site.run(*arguments, everywhere={**self._kept, **changes}, hosts=hosts, prefix=prefix, path=path)
+    def run(self, *arguments: str, hosts: Mapping[str, Variables] | None = None, path: str = "site.yml", **changes: object) -> Run:
+        run = self._site.run(*arguments, everywhere={**self._kept, **changes}, hosts=hosts, path=path)
         if run.rc == 0 and path == "site.yml" and "--check" not in arguments:
             self._kept.update(changes)
         return run
 
-    def deploy(self, prefix: Sequence[str] = (), **changes: object) -> Run:
-        run = self.run(prefix=prefix, **changes)
+    def deploy(self, **changes: object) -> Run:
+        run = self.run(**changes)
         assert run.rc == 0, run.output
         return run
 

@@ -8,10 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from lab import releases
-from tests.support import playbook
+from tests.support import certificate, playbook, traffic
 from tests.support.cluster import Cluster, until
 from tests.support.inventory import hostvars
 from tests.support.playbook import ROOT
+from tests.support.remote import facing
 from tests.support.rows import Rows
 
 VARIABLES = {
@@ -19,18 +20,22 @@ VARIABLES = {
     "horaedb_binary": os.environ.get("HORAE_DB_BIN") or str(ROOT / "build" / "horaedb-server"),
     "horaemeta_default_cluster_node_count": 1,
 }
+LOGIN = ("app", "password-of-the-app")
 # Variables in the inventory, and variables passed with -e.
 INPUTS = {
     "0.4.0": ({"horae_registry_username": "tester", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
     "0.5.0": ({"horaedb_cluster_registry_username": "tester"}, {"horaedb_cluster_unchecked_downloads": True}),
+    "0.5.0-access": ({"horaedb_users": dict([LOGIN]), "horaedb_cluster_firewall": True}, {}),
 }
 # The units of 0.4.0 differ from today's, so its clusters need site.yml first.
-PLAYBOOKS = {"0.4.0": ("site.yml", "playbooks/restart.yml", "playbooks/backup.yml"), "0.5.0": ("playbooks/restart.yml", "playbooks/backup.yml", "site.yml")}
+PLAYBOOKS = dict.fromkeys(INPUTS, ("playbooks/restart.yml", "playbooks/backup.yml", "site.yml")) | {
+    "0.4.0": ("site.yml", "playbooks/restart.yml", "playbooks/backup.yml")
+}
 
 
 def test_clusters_of_earlier_releases_can_be_operated(inventory: Path, tmp_path: Path) -> None:
     """The variables, inputs and files on the hosts of each earlier release are still supported."""
-    with ThreadPoolExecutor() as pool:
+    with traffic.logged_in(*LOGIN), ThreadPoolExecutor() as pool:
         for release in [pool.submit(operate, version, inventory, tmp_path / version) for version in releases.COMMITS]:
             release.result()
 
@@ -38,8 +43,11 @@ def test_clusters_of_earlier_releases_can_be_operated(inventory: Path, tmp_path:
 def operate(version: str, inventory: Path, folder: Path) -> None:
     releases.extract(version, folder)
     inventory_vars, inputs = INPUTS[version]
-    hosts = folder / "hosts.json"
-    hosts.write_text(json.dumps({"all": {"vars": {**VARIABLES, **inventory_vars}, "children": groups("release-" + version.replace(".", "-"), inventory)}}))
+    host, hosts = "release-" + version.replace(".", "-"), folder / "hosts.json"
+    if "horaedb_cluster_firewall" in inventory_vars:
+        address = hostvars(inventory)[host]["ansible_host"]
+        inventory_vars = {**inventory_vars, "horaedb_cluster_administrators": [facing(address)], **certificate.variables([address])}
+    hosts.write_text(json.dumps({"all": {"vars": {**VARIABLES, **inventory_vars}, "children": groups(host, inventory)}}))
     deployed = playbook.run("site.yml", hosts, variables=inputs, cwd=folder, environment={"ANSIBLE_CONFIG": str(folder / "ansible.cfg")})
     assert deployed.rc == 0, deployed.output
     cluster = Cluster.of(hosts)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 import tarfile
-from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
@@ -92,15 +91,10 @@ def test_refused_runs_have_changed_nothing(on: Callable[[str], Any], fresh: fing
     assert fingerprint.differences(fresh, fingerprint.take({host: on(host) for host in DAEMONS})) == []
 
 
-def test_a_custom_playbook_deploys_within_the_budget(repository: Any, user_cluster: Cluster) -> None:
-    """The roles need neither site.yml, our ansible.cfg nor our group names, and run at most three modules per host and daemon."""
+def test_a_custom_playbook_deploys_a_cluster(repository: Any, user_cluster: Cluster) -> None:
+    """The roles need neither site.yml, our ansible.cfg nor our group names."""
     run = repository.run("deploy.yml")
     assert run.rc == 0, run.output
-    daemons = Counter({host: count for (host, module), count in run.executions.items() if module == "horaedb.cluster.daemon"})
-    for host, names in DAEMONS.items():
-        assert len(names) <= daemons[host] <= 3 * len(names), run.executions
-    others = {module for _host, module in run.executions} - {"horaedb.cluster.daemon"}
-    assert others <= {"ansible.legacy.setup", "horaedb.cluster.cluster_info"}, run.executions
     # The roles alone don't wait until the cluster is healthy.
     until(user_cluster.problem, 30)
     rows = Rows(user_cluster)

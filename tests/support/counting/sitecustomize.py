@@ -1,5 +1,5 @@
 """On PYTHONPATH of all programs that tests start: speed up Ansible and log its module executions, one per line, to the file named by HORAE_COUNT.
-If that is a folder, each process creates a new file in it. Each module execution is a round trip to a host, the main cost of
+Each module execution is a round trip to a host, the main cost of
 a deployment. Callbacks only see tasks, and an action plugin may run several modules or none.
 """
 
@@ -11,12 +11,9 @@ import hashlib
 import marshal
 import os
 import sys
-import time
 
 _LOG = os.environ.get("HORAE_COUNT")
 _CODE = os.path.join(os.path.dirname(os.path.abspath(__file__)), *[os.pardir] * 3, "build", "code")
-# Set for runs that must cost as much as they would for an operator.
-COLLECTS = "HORAE_COLLECTS_GARBAGE"
 
 
 def _count(log: str) -> None:
@@ -112,7 +109,7 @@ def _cache_modules() -> None:
     action.modify_module = modify_module
 
 
-if not os.environ.get(COLLECTS) and any(os.path.basename(word).startswith("ansible") for word in sys.orig_argv[1:3]):
+if any(os.path.basename(word).startswith("ansible") for word in sys.orig_argv[1:3]):
     _cache_collections()
     _cache_templates()
     _cache_modules()
@@ -120,4 +117,4 @@ if not os.environ.get(COLLECTS) and any(os.path.basename(word).startswith("ansib
     # takes an eighth less processor time.
     gc.disable()
 if _LOG:
-    _count(os.path.join(_LOG, "executions-%d" % time.time_ns()) if os.path.isdir(_LOG) else _LOG)
+    _count(_LOG)

@@ -71,8 +71,8 @@ def test_a_search_that_did_not_run_fails() -> None:
         canary.leaks_on(host)
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can become nobody")
 def test_the_search_commands_find_secrets_on_a_real_machine(tmp_path: pathlib.Path) -> None:
+    assert os.geteuid() == 0, "run this test as root, because it becomes the user nobody"
     top = pathlib.Path(tempfile.gettempdir())
     for folder in (tmp_path, *tmp_path.parents):
         if folder != top and folder.is_relative_to(top):

@@ -60,34 +60,11 @@ def fake_playbook(task_count: int) -> kills.Start:
     return start
 
 
-def test_a_run_is_killed_once_at_every_task() -> None:
-    assert [where.split("]")[0] for where in kills.at_every_task(fake_playbook(3))] == ["TASK [task 1", "TASK [task 2", "TASK [task 3"]
-
-
-def test_a_run_that_completes_is_not_counted_as_killed() -> None:
-    assert [where.split(",")[0] for where in kills.at_some_tasks(fake_playbook(4), [2, 3, 9])] == ["task 2", "task 3"]
-
-
-def test_a_run_that_fails_is_not_counted_as_killed() -> None:
+@pytest.mark.parametrize("kill", [kills.at_every_task, kills.once_at_every_task])
+def test_only_killed_runs_count_as_killed(kill) -> None:
+    assert [where.split("]")[0] for where in kill(fake_playbook(3))] == ["TASK [task 1", "TASK [task 2", "TASK [task 3"]
     with pytest.raises(AssertionError, match="it failed"):
-        list(kills.at_some_tasks(lambda _at, _after: Run(2, "it failed", 1.0), [1]))
-
-
-def test_sampled_tasks_come_after_the_lock_is_taken() -> None:
-    """If a run is killed while it takes the lock, it is a matter of chance whether the journal records the run."""
-    before = ["TASK [look]", "TASK [horaedb.cluster.preflight : Validate the cluster] ***"]
-    output = "\n".join([*before, "TASK [three]", "TASK [four]"])
-    assert [kills.select_tasks(output, count, {}) for count in (2, 4)] == [[3, 4], [3, 4]]
-    assert kills.select_tasks(output, 1, {"HORAE_KILLS": "all"})[:2] == [1, 2]
-
-
-def test_the_same_tasks_are_chosen_each_time() -> None:
-    """A failure must be reproducible, and `all` must include every task."""
-    assert kills.select_tasks(OUTPUT, 3, {}) == kills.select_tasks(OUTPUT, 3, {})
-    assert len(kills.select_tasks(OUTPUT, 3, {})) == 3
-    assert kills.select_tasks(OUTPUT, 3, {kills.VARIABLE: "all"})[:6] == [1, 2, 3, 4, 5, 6]
-    assert len(kills.select_tasks(OUTPUT, 3, {kills.VARIABLE: "2"})) == 2
-    assert kills.select_tasks(OUTPUT, 99, {}) == [1, 2, 3, 4, 5]
+        list(kill(lambda _at, _after: Run(2, "it failed", 1.0)))
 
 
 def test_a_truncated_program_does_not_count_as_running() -> None:

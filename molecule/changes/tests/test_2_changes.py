@@ -1,10 +1,7 @@
-"""Changed variables of a running cluster are either applied in a rolling restart or refused before a host is changed, depending on their class.
-HORAE_CHANGES=each changes one variable after the other. By default all of them are changed at once.
-"""
+"""Changed variables of a running cluster are either applied in a rolling restart or refused before a host is changed."""
 
 from __future__ import annotations
 
-import os
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
@@ -17,14 +14,9 @@ from tests.support.cluster import Cluster, Ported
 from tests.support.load import Load
 from tests.support.machines import Machines
 from tests.support.operator import Operator
+from tests.support.rolling_changes import NON_PORT_CHANGES, PORTS, PROXY_PORT, ROLLING_CHANGES, assert_applied
 from tests.support.services import port_in_use
 
-ROLLING_CHANGES = of(Change.ROLLS)
-# Maps each port field of Cluster to its variable.
-PORTS = {"http_port": "horaedb_http_port", "api_port": "horaemeta_http_port", "client_port": "horaemeta_client_port"}
-# The port through which the data nodes reach the members.
-PROXY_PORT = "meta_proxy_port"
-NON_PORT_CHANGES = {name: value for name, value in ROLLING_CHANGES.items() if name not in (*PORTS.values(), PROXY_PORT)}
 FIXED = of(Change.MOVES, Change.NEVER)
 # move.yml can change these. Each is changed on one host only; the other variables apply to the whole cluster.
 MOVED = {
@@ -49,7 +41,6 @@ COMBINATIONS = [
     ("horaemeta_storage_root_path", "horaemeta_default_cluster_name"),
 ]
 COMBINATIONS.append(tuple(name for name in FIXED if not any(name in names for names in COMBINATIONS)))
-BATCHES = [{name: value} for name, value in NON_PORT_CHANGES.items()] if os.environ.get("HORAE_CHANGES") == "each" else [NON_PORT_CHANGES]
 
 
 @pytest.mark.parametrize("names", COMBINATIONS, ids=lambda names: "%s and %d more" % (names[0], len(names) - 1))
@@ -74,18 +65,8 @@ def expected_words(name: str) -> tuple[str, str]:
     return host, str(value["data_dir"] if isinstance(value, dict) else value).replace("{{ inventory_hostname }}", host)
 
 
-@pytest.mark.parametrize("changes", BATCHES, ids=lambda changes: ",".join(changes) if len(changes) == 1 else "all")
-def test_changes_are_applied_by_a_rolling_restart(operator: Operator, load: Load, cluster: Cluster, changes: dict[str, object]) -> None:
-    """Check mode predicts the changes, a second run changes nothing, and no row is lost."""
-    view = cluster.assert_whole()
-    planned = operator.done("site", "--check", **changes)
-    with load.phase("`site.yml`, %s" % (next(iter(changes)) if len(changes) == 1 else "%d variables at once" % len(changes))):
-        rolled = operator.done("site", **changes)
-    # The host that runs the final test counts as changed only in a real run.
-    predicted, changed = ({host for host, counts in run.recap.items() if counts["changed"]} for run in (planned, rolled))
-    assert predicted and predicted <= changed, (predicted, changed)
-    assert cluster.assert_whole() == view
-    assert operator.done("site").changed == 0
+def test_all_changes_at_once_are_applied_by_a_rolling_restart(operator: Operator, load: Load, cluster: Cluster) -> None:
+    assert_applied(operator, load, cluster, NON_PORT_CHANGES)
 
 
 def test_ports_that_other_hosts_use_can_be_changed(operator: Operator, cluster: Cluster, machines: Machines) -> None:

@@ -3,4 +3,4 @@
 from __future__ import annotations
 
 # pytest finds fixtures by their names in this file, so ruff reports them as unused (F401).
-from tests.support.operated import keys, left_whole, load, machines, on, operator  # noqa: F401
+from tests.support.operated import away, keys, left_whole, load, machines, on, operator, places, running  # noqa: F401

@@ -1,5 +1,5 @@
 """Every operation while the newly elected leader hangs, with and without the shard keepers.
-Only simulators can hang on request. HORAE_HANGS=0.33 makes every third election of all tests hang.
+Only simulators can hang on request.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import pytest
 from lab.reports import ONLY_SIMULATORS
 from tests.support import programs
 from tests.support.cluster import Cluster, pass_time, until
-from tests.support.hangs import VARIABLE, Hangs, set_chance
+from tests.support.hangs import Hangs
 from tests.support.keys import Keys
 from tests.support.load import Load, Phase, daemons_of
 from tests.support.machines import KEEPER, Machines
@@ -24,12 +24,9 @@ from tests.support.traffic import Refused, sql
 FIRST, SECOND, THIRD = "meta1", "meta2", "meta3"
 
 
-def with_keepers(*cases: bool, long: tuple[bool, ...] = ()) -> pytest.MarkDecorator:
-    """Run a test with or without keepers. `long`: cases that only run if HORAE_HANGS is set."""
-    names = {True: "keepers", False: "no keepers"}
-    return pytest.mark.parametrize(
-        "keepers", [pytest.param(case, id=names[case], marks=[pytest.mark.only_with(VARIABLE)] if case in long else []) for case in cases], indirect=True
-    )
+def with_keepers(*cases: bool) -> pytest.MarkDecorator:
+    """Run a test with or without keepers."""
+    return pytest.mark.parametrize("keepers", [pytest.param(case, id="keepers" if case else "no keepers") for case in cases], indirect=True)
 
 
 # The longest outage of all tables together, in seconds: two requests of 1 s each, the move, and some time for a busy machine.
@@ -48,17 +45,14 @@ def require_simulators(cluster: Cluster, operator: Operator) -> None:  # noqa: A
 
 
 @pytest.fixture(scope="module")
-def keepers(request: pytest.FixtureRequest, operator: Operator, cluster: Cluster, on: Callable[[str], Any]) -> Iterator[bool]:
+def keepers(request: pytest.FixtureRequest, operator: Operator) -> Iterator[bool]:
     """Return whether the keepers run. They are disabled in the inventory, because a playbook would restart keepers that are only stopped."""
     if request.param:
         yield True
         return
     operator.done("site", shard_keeper_enabled=False)
-    # Disable random hangs: without keepers, a hang between two playbooks would never end.
-    set_chance(on, cluster, "0")
     yield False
     operator.done("site", shard_keeper_enabled=True)
-    set_chance(on, cluster)
 
 
 @pytest.fixture
@@ -99,7 +93,7 @@ def phase_name(operation: str, keepers: bool) -> str:
     return "%s, and the new leader hangs%s" % (operation, "" if keepers else ", without keepers")
 
 
-@with_keepers(True, False, long=(True, False))
+@with_keepers(True, False)
 def test_a_restart_survives_a_hang(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
     """No member is stopped while the leader hangs, and the run succeeds although the next leader hangs."""
     view = cluster.assert_whole()
@@ -121,7 +115,7 @@ def test_a_restart_survives_two_hangs_in_a_row(operator: Operator, cluster: Clus
     assert_short_outages(phase, 2 * MAX_OUTAGE)
 
 
-@with_keepers(True, False, long=(False,))
+@with_keepers(True, False)
 def test_an_upgrade_survives_a_hang(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool, tmp_path: Path) -> None:
     """An upgrade doesn't mistake a hung leader for a broken binary."""
     view = cluster.assert_whole()
@@ -132,7 +126,7 @@ def test_an_upgrade_survives_a_hang(operator: Operator, cluster: Cluster, load: 
     assert_short_outages(phase)
 
 
-@with_keepers(True, False, long=(True,))
+@with_keepers(True, False)
 def test_a_downtime_survives_a_hang(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
     """A data node in planned downtime isn't forgotten when the new leader hangs."""
     view = cluster.assert_whole()
@@ -142,7 +136,7 @@ def test_a_downtime_survives_a_hang(operator: Operator, cluster: Cluster, load: 
     assert_short_outages(phase, stopped="db1")
 
 
-@with_keepers(True, False, long=(True,))
+@with_keepers(True, False)
 def test_a_configuration_change_survives_a_hang(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
     """A hung leader causes no rollback, and all members get the new configuration."""
     view = cluster.assert_whole()
@@ -154,7 +148,7 @@ def test_a_configuration_change_survives_a_hang(operator: Operator, cluster: Clu
     assert_short_outages(phase)
 
 
-@with_keepers(True, long=(True,))
+@with_keepers(True)
 def test_a_repair_and_the_keepers_resolve_the_same_hang(operator: Operator, cluster: Cluster, load: Load, hangs: Hangs, keepers: bool) -> None:
     """A keeper and a playbook can resolve the same hang without disturbing each other."""
     view = cluster.assert_whole()

@@ -1,0 +1,3 @@
+---
+# The life of one cluster, in which each playbook succeeds once. The tests deploy it.
+scenario: {name: core}

@@ -1,0 +1,23 @@
+"""The removal of the cluster, after all other tests."""
+
+import pytest
+
+from tests.support.playbook import ROOT
+
+# These need remote storage and Ansible's wheels. CI runs them in the scenarios `scale` and `airgap`.
+ELSEWHERE = {"remove_node", "bundle"}
+
+
+@pytest.fixture
+def left_whole():
+    """Replace the check of the cluster, which no longer exists."""
+
+
+def test_the_cluster_is_destroyed(operator, machines):
+    operator.done("destroy", extra={"horaedb_cluster_destroy": "defaultCluster", "horaedb_cluster_destroy_data": True})
+    for host in machines.addresses:
+        assert machines.on(host).check_output("find /opt /srv /var/lib /etc/systemd -maxdepth 2 -name 'horae*' ! -path '/srv/copies/*'") == "", host
+
+
+def test_every_playbook_has_succeeded(operator):
+    assert operator.succeeded == {path.stem for path in (ROOT / "playbooks").glob("*.yml")} - ELSEWHERE

@@ -1,0 +1,3 @@
+---
+# Operations during which the new leader hangs. The tests deploy the cluster.
+scenario: {name: hangs}
