@@ -77,7 +77,7 @@ releases:
     changes:
       breaking_changes:
       - Inputs begin with ``horaedb_cluster_`` instead of ``horae_``.
-      - The filter storage_hosts is removed, and repair_hosts only selects the host for the plan.
+      - The playbooks no longer use the filter storage_hosts, and use repair_hosts only to select the host for the plan.
       - The role guard is now preflight, with the option ``preflight_take_lock`` and the result ``preflight_result``. playbooks/parts is now playbooks/steps.
       - Unknown variables with the collection's prefixes, and misspelt names of its variables, are refused.
       - daemon - the option ``protection`` replaces ``protect_after``, ``in_step`` and the kind ``away`` in ``ready``.
