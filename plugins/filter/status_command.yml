@@ -19,12 +19,9 @@ DOCUMENTATION:
     snapshot_dir:
       description: Directory with a member's snapshots of the metadata. If it isn't set, the default of C(horaemeta_snapshot_dir) is used.
       type: str
-
-EXAMPLES: |
-  - name: Read the services and disks of this host
-    ansible.builtin.raw: "{{ checked.topology | horaedb.cluster.status_command(inventory_hostname) }}"
-    register: looked
-    changed_when: false
+  seealso:
+    - module: horaedb.cluster.cluster_status
+      description: Its example uses this filter.
 
 RETURN:
   _value:

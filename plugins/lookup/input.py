@@ -7,32 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: input
-short_description: Read an input of the playbooks
+short_description: "Internal: read an input of the playbooks"
 version_added: 0.6.0
-author:
-  - the horaedb.cluster authors (@horaedb)
-description:
-  - Returns the value of an input of the collection's playbooks, such as C(horaedb_cluster_allow_downgrade).
-  - An input that was renamed is also read by its former name, with a deprecation warning.
+author: the horaedb.cluster authors (@horaedb)
+description: Returns the value of each input, or V(null) if it isn't set. A renamed input is also read by its former name, with a deprecation warning.
 options:
-  _terms:
-    description: Current names of the inputs.
-    type: list
-    elements: str
-    required: true
-"""
-
-EXAMPLES = r"""
-- name: Show whether a downgrade is allowed
-  ansible.builtin.debug:
-    msg: "{{ lookup('horaedb.cluster.input', 'horaedb_cluster_allow_downgrade') | default(false, true) }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The values. V(null) for an input that isn't set.
-  type: list
-  elements: raw
+  _terms: {description: Current names of the inputs., type: list, elements: str, required: true}
 """
 
 from collections.abc import Mapping

@@ -8,69 +8,29 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster
-short_description: Creates an additional cluster in HoraeMeta
+short_description: "Deprecated: create an additional cluster in HoraeMeta"
 version_added: 0.6.0
 description:
-  - One HoraeMeta can manage several clusters. The roles deploy the cluster that HoraeMeta creates at its first start. This module creates additional clusters,
-    or changes how many shards of a cluster are moved at a time.
-  - Data nodes with the cluster's name in C(cluster_deployment.meta_client.cluster_name) register for it. The shards are assigned as soon as O(node_count) data
-    nodes have registered.
-  - HoraeMeta 2.1.0 can't change anything else of a cluster, and can't remove a cluster.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.attributes
+  - Data nodes with the cluster's name in C(cluster_deployment.meta_client.cluster_name) register for it.
+  - HoraeMeta 2.1.0 can't remove a cluster, and can change only O(batch_size).
+deprecated:
+  removed_in: 2.0.0
+  why: The playbooks can't deploy, check or repair an additional cluster.
+  alternative: Deploy separate members for each cluster.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster]
 options:
-  name:
-    description: Name of the cluster.
-    type: str
-    required: true
-  node_count:
-    description: Number of data nodes that must register before shards are assigned. In static topology, later data nodes never get shards.
-    type: int
-    required: true
-  shard_total:
-    description: Number of shards.
-    type: int
-    required: true
-  topology_type:
-    description: V(static) keeps each shard on its data node. V(dynamic) moves shards, which requires storage that all data nodes share.
-    type: str
-    choices: [static, dynamic]
-    default: static
-  batch_size:
-    description: Number of shards that are opened or moved at a time. The default is that of HoraeMeta's first cluster.
-    type: int
-    default: 4294967295
-attributes:
-  check_mode:
-    description: Reports the changes without making them.
-    support: full
-  idempotent:
-    description: A second run changes nothing.
-    support: full
-seealso:
-  - module: horaedb.cluster.cluster_info
-  - module: horaedb.cluster.shard
+  name: {description: Name of the cluster., type: str, required: true}
+  node_count: {description: Number of data nodes that must register before shards are assigned., type: int, required: true}
+  shard_total: {description: Number of shards., type: int, required: true}
+  topology_type: {description: Whether shards move between data nodes., type: str, choices: [static, dynamic], default: static}
+  batch_size: {description: Number of shards that are opened or moved at a time., type: int, default: 4294967295}
 """
 
-EXAMPLES = r"""
-- name: Create a second cluster
-  horaedb.cluster.cluster:
-    topology: "{{ checked.topology }}"
-    name: metrics
-    node_count: 3
-    shard_total: 12
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description:
-    - The kind of failure, for programs. V(option), V(scheduling.refused), V(call.unreachable), or another kind that begins with C(call.). C(msg) has the
-      text.
-  returned: failure
-  type: str
+kind: {description: "V(option), V(scheduling.refused) or V(call.*).", returned: failure, type: str}
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -59,27 +59,11 @@ options:
     type: bool
     default: false
     version_added: 0.6.0
-  restarted:
-    description:
-      - Hosts of the data nodes that this operation has restarted. In dynamic topology with O(record), no assignment is recorded while other data nodes have
-        given shards away, so that the next run can still find them.
-    type: list
-    elements: str
-    default: []
-    version_added: 0.6.0
   without:
     description:
       - Inventory host of a data node whose own state is ignored, because it will be restarted next, which may fix it.
       - Its forgotten shards still count, because a restart doesn't restore them.
     type: str
-  later:
-    description:
-      - Inventory hosts that will be restarted after this one. If one of them lacks a shard for 10 s longer than the TTL of a shard lock, the module stops
-        waiting for this shard. HoraeDB 2.1.0 gets it back only through its restart.
-    type: list
-    elements: str
-    default: []
-    version_added: 0.6.0
   prove:
     description:
       - Run the write-read test once the cluster is complete. It writes one row into the table C(horaedb_cluster_smoke), flushes the memory of every data
@@ -108,19 +92,11 @@ options:
       - Only with O(scope=cluster).
     type: bool
     default: false
-  operation:
-    description:
-      - RV(horaedb.cluster.topology_check#module:operation). After everything else has succeeded, its journal entry is closed with the result V(ok) and the lock
-        is released. See M(horaedb.cluster.operation).
-    type: dict
-  before:
-    description: With O(operation), the daemons before it, as inventory host to daemon to C(version) and C(generation).
-    type: dict
-    default: {}
-  after:
-    description: With O(operation), the current daemons, in the same form.
-    type: dict
-    default: {}
+  restarted: {description: Internal. Data nodes that this operation has restarted., type: list, elements: str, default: []}
+  later: {description: Internal. Data nodes to restart later. A shard whose lock they have lost doesn't block the wait., type: list, elements: str, default: []}
+  operation: {description: Internal. The operation whose journal entry is closed and whose lock is released after a success., type: dict}
+  before: {description: Internal. The daemons before O(operation)., type: dict, default: {}}
+  after: {description: Internal. The daemons after O(operation)., type: dict, default: {}}
 attributes:
   check_mode:
     description:
@@ -135,36 +111,28 @@ attributes:
     support: partial
 seealso:
   - module: horaedb.cluster.topology_check
-  - module: horaedb.cluster.cluster_info
-  - module: horaedb.cluster.operation
+  - module: horaedb.cluster.cluster_status
 """
 
 EXAMPLES = r"""
-- name: Test the cluster and record its shard assignment
-  horaedb.cluster.cluster_ready:
-    topology: "{{ checked.topology }}"
-    prove: true
-    record: true
-  run_once: true
+- name: Test the cluster
+  hosts: horaemeta[0]
+  gather_facts: false
+  tasks:
+    - name: Build the model of the cluster
+      horaedb.cluster.topology_check: {live: false}
+      register: checked
 
-- name: Wait until everything except db1 is healthy
-  horaedb.cluster.cluster_ready:
-    topology: "{{ checked.topology }}"
-    without: db1
-  register: ready
+    # If HoraeDB has users, add the option login.
+    - name: Wait for all shards, then write and read a row
+      horaedb.cluster.cluster_ready:
+        topology: "{{ checked.topology }}"
+        prove: true
+      register: ready
 
-- name: Wait until db1 has its shards again
-  horaedb.cluster.cluster_ready:
-    topology: "{{ checked.topology }}"
-    expect:
-      db1: "{{ ready.assignment.db1 }}"
-
-- name: Wait until the members have a leader
-  horaedb.cluster.cluster_ready:
-    topology: "{{ checked.topology }}"
-    scope: members
-    timeout: 60
-  run_once: true
+    - name: Show the shards of each data node
+      ansible.builtin.debug:
+        var: ready.assignment
 """
 
 RETURN = r"""

@@ -11,8 +11,8 @@ module: cluster_status
 short_description: Returns the state of a HoraeDB cluster
 version_added: 0.6.0
 description:
-  - Returns the output of the playbook C(horaedb.cluster.status) as a document and as text. Reads the cluster like M(horaedb.cluster.cluster_info), and
-    evaluates it together with the services and disks of the hosts.
+  - Returns the output of the playbook C(horaedb.cluster.status) as a document and as text. Queries all daemons, and evaluates their answers
+    together with the services and disks of the hosts.
   - If the port, address or name of a daemon was changed in the inventory, the former one is used until the daemon's restart.
   - Doesn't fail if a daemon is down. Waits for an election for up to 12 seconds.
 author:
@@ -42,38 +42,38 @@ attributes:
     description: It changes nothing on a host.
     support: full
 seealso:
-  - module: horaedb.cluster.cluster_info
-  - plugin: horaedb.cluster.status_command
-    plugin_type: filter
-  - plugin: horaedb.cluster.status_page
-    plugin_type: filter
+  - module: horaedb.cluster.topology_check
+  - module: horaedb.cluster.cluster_ready
 """
 
 EXAMPLES = r"""
-- name: Validate the topology
-  horaedb.cluster.topology_check: {live: false}
-  register: checked
-  run_once: true
+- name: Show the state of the cluster
+  hosts: horaemeta:horaedb
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Build the model of the cluster
+      horaedb.cluster.topology_check: {live: false}
+      register: checked
+      run_once: true
 
-- name: Read the services and disks of each host
-  ansible.builtin.raw: "{{ checked.topology | horaedb.cluster.status_command(inventory_hostname) }}"
-  register: looked
-  changed_when: false
+    - name: Read the services and disks of each host
+      ansible.builtin.raw: "{{ checked.topology | horaedb.cluster.status_command(inventory_hostname) }}"
+      register: host_status
+      changed_when: false
+      check_mode: false
 
-- name: Read the cluster
-  horaedb.cluster.cluster_status:
-    topology: "{{ checked.topology }}"
-    looked: looked
-  register: cluster
-  run_once: true
+    - name: Read the cluster
+      horaedb.cluster.cluster_status:
+        topology: "{{ checked.topology }}"
+        looked: host_status
+      register: cluster
+      run_once: true
 
-- name: Save the state
-  ansible.builtin.copy:
-    content: "{{ cluster.status | to_nice_json }}"
-    dest: /srv/status.json
-    mode: "0600"
-  delegate_to: localhost
-  run_once: true
+    - name: Show the tables
+      ansible.builtin.debug:
+        msg: "{{ cluster.text.splitlines() }}"
+      run_once: true
 """
 
 RETURN = r"""

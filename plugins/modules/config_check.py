@@ -64,22 +64,30 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Validate a manually written file for 2.1.0
-  horaedb.cluster.config_check:
-    daemon: horaedb
-    path: /etc/horaedb/horaedb.toml
-    version: 2.1.0
+- name: Validate configuration files
+  hosts: horaedb
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Validate the file of each data node
+      horaedb.cluster.config_check:
+        daemon: horaedb
+        path: /etc/horaedb/horaedb.toml
 
-- name: Validate a sample from the controller without failing
-  horaedb.cluster.config_check:
-    daemon: horaemeta
-    content: "{{ lookup('ansible.builtin.file', 'sample.toml') }}"
-    refuse: false
-  register: sample
+    - name: Validate a text without failing
+      horaedb.cluster.config_check:
+        daemon: horaemeta
+        content: |
+          [log]
+          levle = "debug"
+        refuse: false
+      register: sample
+      run_once: true
 
-- name: Show the findings
-  ansible.builtin.debug:
-    msg: "{{ sample.lines }}"
+    - name: Show the findings
+      ansible.builtin.debug:
+        var: sample.lines
+      run_once: true
 """
 
 RETURN = r"""

@@ -8,176 +8,39 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: daemon
-short_description: Installs, starts, restarts or removes one daemon in one transaction
+short_description: "Internal: install, start, restart or remove one daemon in one transaction"
 version_added: 0.1.0
 description:
-  - Compares the daemon on this host with its complete desired state (binary, configuration, environment, unit, readiness) and applies the
-    difference. If the module fails, the previous state is restored.
-  - Binary, configuration, environment and unit form a generation, named by a digest of their contents. A new generation is staged beside the
-    current one, tested on the host (the binary prints its version, systemd accepts the unit, the O(checks) succeed), and activated by
-    replacing the unit file. The previous generation is kept.
-  - O(state=started) never restarts a running process. It only stages the new generation and returns RV(stale=true).
-    O(state=restarted) activates it, one host at a time if the play has C(serial=1).
-  - If the service isn't ready after the switch, the previous generation is restored, and the message contains the panics and errors
-    from the service's log, each once, with their cause.
-  - The next run completes an interrupted run. A lock on the host prevents concurrent runs.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.daemon
-  - ansible.builtin.action_common_attributes
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  platform:
-    platforms: linux
-    support: full
-  idempotent:
-    description: Nothing changes if the daemon is already in the desired state.
-    support: full
-notes:
-  - Requires systemd on the host, and root privileges.
-  - Runs at most twice per host, and only once if nothing has to change.
-seealso:
-  - module: horaedb.cluster.config_check
-  - module: horaedb.cluster.cluster_ready
+  - Program, configuration, environment and unit form a generation, which is staged, tested on the host, and activated by replacing the unit file.
+  - If the service doesn't get ready, the previous generation is restored. The next run completes an interrupted run. Requires root and systemd.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.daemon, horaedb.cluster.internal]
 """
 
-EXAMPLES = r"""
-- name: Install and start HoraeMeta
-  horaedb.cluster.daemon:
-    name: horaemeta
-    root: /opt/horaemeta
-    user: horaemeta
-    group: horaemeta
-    binary:
-      name: horaemeta-server
-      src: horaemeta-server
-      version_command: [--version]
-    configs:
-      - name: horaemeta.toml
-        content: "{{ horaemeta_toml }}"
-    unit: |
-      [Unit]
-      Description=HoraeMeta
-      [Service]
-      User=horaemeta
-      Environment=HORAE_GENERATION=@generation@
-      EnvironmentFile=@dir@/environment
-      ExecStart=@dir@/horaemeta-server --config @dir@/horaemeta.toml
-      StandardOutput=append:/var/log/horaemeta/horaemeta.log
-      Restart=always
-      [Install]
-      WantedBy=multi-user.target
-    files:
-      - path: /etc/sysusers.d/horaemeta.conf
-        content: "u horaemeta - \"HoraeMeta\" /var/lib/horaemeta\n"
-        apply: sysusers
-    ports: [8080, 2379, 2380]
-    ready:
-      kind: http
-      url: http://192.0.2.11:2379/health
-    log: /var/log/horaemeta/horaemeta.log
-
-- name: Activate a staged generation, one host at a time (the play has serial 1)
-  horaedb.cluster.daemon:
-    state: restarted
-    name: haproxy-example
-    root: /opt/haproxy-example
-    user: haproxy
-    group: haproxy
-    executable: /usr/sbin/haproxy
-    packages: [{name: haproxy, provides: /usr/sbin/haproxy}]
-    configs:
-      - name: haproxy.cfg
-        content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
-    checks: [[/usr/sbin/haproxy, -c, -f, "@dir@/haproxy.cfg"]]
-    unit: "{{ lookup('ansible.builtin.template', 'haproxy.service.j2') }}"
-
-- name: Remove HoraeMeta but keep its data
-  horaedb.cluster.daemon:
-    state: absent
-    name: horaemeta
-    root: /opt/horaemeta
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description: The kind of failure, for programs. C(msg) has the text. One of V(daemon.refused) and V(daemon.rolled_back).
-  returned: failure
-  type: str
-generation:
-  description: Name of the desired generation, a digest. V(null) for O(state=stopped) and O(state=absent).
-  type: str
-  returned: always
-running:
-  description: Generation of the running process. V(null) if there is no process, V(unknown) if another unit started it.
-  type: str
-  returned: always
-current:
-  description: Generation that was ready last.
-  type: str
-  returned: always
-previous:
-  description: Generation before RV(current).
-  type: str
-  returned: always
-staged:
-  description: Generation that the next restart activates.
-  type: str
-  returned: always
-differs:
-  description: The parts in which RV(current) differs from the desired generation, V(program) and V(configuration). The unit counts as configuration.
-  returned: success
-  type: list
-  elements: str
-  version_added: 0.6.0
-damaged:
-  description: Whether a file or the image of the desired generation is missing or was changed on the host. Only true in check mode.
-  returned: success
-  type: bool
-  version_added: 0.6.0
-stale:
-  description: Whether the running process needs a restart to reach the desired state.
-  type: bool
-  returned: always
-started:
-  description: Whether this run started the service.
-  type: bool
-  returned: always
-restarted:
-  description: Whether this run restarted the process.
-  type: bool
-  returned: always
-rolled_back:
-  description: After a failure, whether the previous generation is restored and ready. V(null) if there was nothing to roll back.
-  type: bool
-  returned: always
-version:
-  description: Version that the binary reports.
-  type: str
-  returned: always
-before:
-  description: C(generation) and C(version) that were in use before this run. Empty if there were none.
-  type: dict
-  returned: always
-after:
-  description: C(generation) and C(version) that are in use now.
-  type: dict
-  returned: always
+kind: {description: V(daemon.refused) or V(daemon.rolled_back)., returned: failure, type: str}
+generation: {description: "Name of the desired generation, a digest.", returned: always, type: str}
+running: {description: Generation of the process. V(unknown) if another unit started it., returned: always, type: str}
+current: {description: Generation that was ready last., returned: always, type: str}
+previous: {description: Generation before RV(current)., returned: always, type: str}
+staged: {description: Generation that the next restart activates., returned: always, type: str}
+differs: {description: The parts in which RV(current) differs from the desired generation., returned: success, type: list, elements: str}
+damaged: {description: Whether a file or the image of the desired generation is missing or was changed on the host., returned: success, type: bool}
+stale: {description: Whether the running process needs a restart to reach the desired state., returned: always, type: bool}
+started: {description: Whether this run started the service., returned: always, type: bool}
+restarted: {description: Whether this run restarted the process., returned: always, type: bool}
+rolled_back: {description: Whether the previous generation is ready again. V(null) without a rollback., returned: always, type: bool}
+version: {description: Version that the binary reports., returned: always, type: str}
+before: {description: C(generation) and C(version) that were in use before this run., returned: always, type: dict}
+after: {description: C(generation) and C(version) that are in use now., returned: always, type: dict}
 kept:
-  description: Directories of O(root) and O(links) that weren't removed, because they contain other files or existed before.
+  description: Directories that stay, because they have other files or existed before.
+  returned: "with O(state=absent), except in check mode"
   type: list
   elements: str
-  returned: with O(state=absent), except in check mode
-  version_added: 0.6.0
-steps:
-  description: The steps that were taken, or in check mode would be taken, as texts.
-  type: list
-  elements: str
-  returned: always
+steps: {description: "The steps that were taken, or in check mode would be taken, as texts.", returned: always, type: list, elements: str}
 """
 
 import os

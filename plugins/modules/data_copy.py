@@ -8,105 +8,32 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: data_copy
-short_description: Saves or restores the data of a stopped data node
+short_description: "Internal: save or restore the data of a stopped data node"
 version_added: 0.6.0
 description:
-  - With local storage, a data node's disk has the only copy of its rows. This module saves another copy. HoraeDB must already be stopped.
-  - The archive is a tar file, compressed with zstd if the host has it and with gzip otherwise. Its SHA-256 digest is in a file beside it.
-author:
-  - the horaedb.cluster authors (@horaedb)
+  - V(held) keeps the current files in C(.held-data), so that V(saved) with O(held) can archive them while HoraeDB runs. V(released) deletes them.
+  - V(verified) compares the archive's digest. V(restored) also moves the previous data to C(replaced-) followed by O(time), and unpacks the archive.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.internal]
 options:
-  state:
-    description:
-      - V(held) keeps the current state of the directories in a subdirectory C(.held-data). This is quick for any amount of data, because files that
-        HoraeDB never changes only get a hard link. If the disk has no space for copies of the other files, it writes the archive immediately.
-      - V(saved) writes an archive. With O(held=true) it archives the kept state, and HoraeDB may run.
-      - V(released) deletes the kept state without writing an archive.
-      - V(verified) reads the whole archive and compares its digest.
-      - V(restored) verifies the archive and restores it. The previous data is moved to a subdirectory C(replaced-) followed by O(time).
-    type: str
-    choices: [held, saved, released, verified, restored]
-    required: true
-  paths:
-    description:
-      - The node's data directories. One of them may have moved since the archive was made.
-    type: list
-    elements: path
-    default: []
-  held:
-    description: With O(state=saved), archive the state kept by O(state=held), and delete that state afterwards, even after a failure.
-    type: bool
-    default: false
-  archive:
-    description:
-      - Path of the archive. Required except with O(state=released). With O(state=held) and O(state=saved), give it without a suffix. The module adds the suffix
-        of the compression.
-    type: path
-  user:
-    description: With O(state=restored), the owner of the files.
-    type: str
-    default: horaedb
-  root:
-    description: HoraeDB's install directory. A lock there prevents other runs from starting HoraeDB in the meantime.
-    type: path
-    default: /opt/horaedb
-  time:
-    description: With O(state=restored), the suffix of the directory for the previous data.
-    type: str
-  same_disk:
-    description: With O(state=held) and O(state=saved), allow an archive on the system disk or the data disk.
-    type: bool
-    default: false
-extends_documentation_fragment:
-  - horaedb.cluster.attributes
-attributes:
-  check_mode:
-    description: Runs the checks, also while HoraeDB is running, and verifies the archive of a restore.
-    support: full
-  idempotent:
-    description: Each execution saves, or restores, again.
-    support: none
-seealso:
-  - module: horaedb.cluster.node_downtime
-  - module: horaedb.cluster.meta_snapshot
+  state: {description: The step., type: str, choices: [held, saved, released, verified, restored], required: true}
+  paths: {description: The node's data directories., type: list, elements: path, default: []}
+  held: {description: "Archive the kept files, and delete them afterwards, even after a failure.", type: bool, default: false}
+  archive: {description: Path of the archive. The module adds the suffix to a new one., type: path}
+  user: {description: "With O(state=restored), the owner of the files.", type: str, default: horaedb}
+  root: {description: Install directory. Its lock prevents other runs from starting HoraeDB., type: path, default: /opt/horaedb}
+  time: {description: "With O(state=restored), the suffix of the directory for the previous data.", type: str}
+  same_disk: {description: "With O(state=held) and O(state=saved), allow an archive on the system disk or the data disk.", type: bool, default: false}
 """
 
-EXAMPLES = r"""
-- name: Copy the data of a stopped data node
-  horaedb.cluster.data_copy:
-    state: saved
-    paths: [/var/lib/horaedb]
-    archive: /mnt/backups/db1-20261218
-
-- name: Keep the state for an archive that is written while the node runs again
-  horaedb.cluster.data_copy:
-    state: held
-    paths: [/var/lib/horaedb]
-    archive: /mnt/backups/db1-20261218
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description: The kind of failure, for programs. V(copy.refused), or V(data.busy) while an interrupted run is still working. C(msg) has the text.
-  returned: failure
-  type: str
-archive:
-  description: Path of the archive. V(null) in check mode, and with O(state=held) if the archive isn't written yet.
-  returned: success
-  type: str
-size:
-  description: With O(state=saved), size of the archive in bytes.
-  returned: success
-  type: int
-held:
-  description: With O(state=held), the directories whose state is kept. Empty if the archive was written immediately.
-  returned: success
-  type: list
-  elements: path
-replaced:
-  description: With O(state=restored), path of the previous data. Empty if there was none.
-  returned: success
-  type: str
+kind: {description: V(copy.refused) or V(data.busy)., returned: failure, type: str}
+archive: {description: Path of the archive., returned: success, type: str}
+size: {description: "With O(state=saved), size of the archive in bytes.", returned: success, type: int}
+held: {description: "With O(state=held), the directories whose state is kept.", returned: success, type: list, elements: path}
+replaced: {description: "With O(state=restored), path of the previous data.", returned: success, type: str}
 """
 
 import contextlib

@@ -8,82 +8,35 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: data_move
-short_description: Moves a stopped daemon's data to other directories or to another user
+short_description: "Deprecated: move a stopped daemon's data to other directories or to another user"
 version_added: 0.6.0
 description:
-  - The daemon must already be stopped, except with O(ahead).
   - Copies the files, compares their digests, and keeps the old directories. After an interruption, run it again.
-author:
-  - the horaedb.cluster authors (@horaedb)
+deprecated:
+  removed_in: 2.0.0
+  why: The roles no longer use it.
+  alternative: The playbook C(horaedb.cluster.move).
+author: the horaedb.cluster authors (@horaedb)
 options:
   directories:
-    description: The directories to move, as returned in RV(horaedb.cluster.topology_check#module:moving).
+    description: The directories to move.
     type: list
     elements: dict
     default: []
     suboptions:
-      source:
-        description: Current directory.
-        type: path
-        required: true
-      target:
-        description: New directory. It must be empty, and is created if it doesn't exist.
-        type: path
-        required: true
-  paths:
-    description: Files and directories whose owner becomes O(user).
-    type: list
-    elements: path
-    default: []
-  user:
-    description: The new owner. The user and a group with the same name must exist.
-    type: str
-    required: true
-  ahead:
-    description:
-      - Copy only the files that the running daemon never changes, which are most of a data node's data. Owners don't change.
-      - Call the module again without this option after the daemon was stopped. It copies the rest.
-    type: bool
-    default: false
-  root:
-    description: The daemon's install directory. A lock there prevents other runs from starting the daemon in the meantime.
-    type: path
-    required: true
-extends_documentation_fragment:
-  - horaedb.cluster.attributes
-attributes:
-  check_mode:
-    description: Runs the checks, also while the daemon is running, and reports whether there is data to move.
-    support: full
-  idempotent:
-    description: A completed copy isn't repeated.
-    support: full
-seealso:
-  - module: horaedb.cluster.data_copy
-  - module: horaedb.cluster.node_downtime
+      source: {description: Current directory., type: path, required: true}
+      target: {description: New directory. It must be empty or missing., type: path, required: true}
+  paths: {description: Files and directories whose owner becomes O(user)., type: list, elements: path, default: []}
+  user: {description: The new owner., type: str, required: true}
+  ahead: {description: Copy only the files that the running daemon never changes., type: bool, default: false}
+  root: {description: Install directory. Its lock prevents other runs from starting the daemon., type: path, required: true}
 """
 
-EXAMPLES = r"""
-- name: Move the data to another disk
-  horaedb.cluster.data_move:
-    directories:
-      - source: /var/lib/horaedb
-        target: /srv/horaedb
-    paths: [/srv/horaedb]
-    user: horaedb
-    root: /opt/horaedb
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-left:
-  description: The old directories, except those that contain one of O(paths).
-  returned: success
-  type: list
-  elements: str
-kind:
-  description: The kind of failure, for programs. V(move.refused), or V(data.busy) while an interrupted run is still working. C(msg) has the text.
-  returned: failure
-  type: str
+left: {description: "The old directories, except those that contain one of O(paths).", returned: success, type: list, elements: str}
+kind: {description: V(move.refused) or V(data.busy)., returned: failure, type: str}
 """
 
 import os

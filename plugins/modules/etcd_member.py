@@ -8,79 +8,27 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_member
-short_description: Removes a HoraeMeta member from its cluster or adds it again
+short_description: "Internal: remove a member from HoraeMeta's member list, or add it again"
 version_added: 0.6.0
 description:
-  - HoraeMeta's members are the members of its embedded etcd, which refuses to start a known member from an empty directory.
-  - The playbook C(horaedb.cluster.replace_member) performs the whole replacement and verifies the result.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.attributes
+  - V(learner) removes the member and adds it without a vote. Then start it with an empty directory. V(voting) gives it its vote when it is in sync.
+  - V(told) changes its address in the list to that of the topology. V(absent) removes it. A change that endangers the quorum is refused.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.internal]
 options:
-  host:
-    description: Inventory host of the member. With O(state=absent), the member's name, because it is no longer in the inventory.
-    type: str
-    required: true
-  state:
-    description:
-      - V(learner) removes the member from the member list and adds it without a vote. Then start HoraeMeta on O(host) with an empty data directory and
-        C(initial-cluster-state) C(existing). A healthy member isn't changed. Refused if the other members are no quorum.
-      - V(voting) waits until the member is in sync and gives it its vote.
-      - V(told) changes the member's address in the member list to that of the topology. Then restart the member with this address.
-      - V(absent) removes the member from the list, after moving the leadership away from it. Refused if the remaining members are no quorum.
-    type: str
-    choices: [learner, voting, told, absent]
-    required: true
-  timeout:
-    description: With O(state=voting), seconds to wait.
-    type: float
-    default: 90
-attributes:
-  check_mode:
-    description: Runs the checks and changes nothing.
-    support: full
-  idempotent:
-    description: A learner or a voting member isn't added again.
-    support: full
-seealso:
-  - module: horaedb.cluster.meta_restore
+  host: {description: "Inventory host of the member. With O(state=absent), the member's name.", type: str, required: true}
+  state: {description: The step., type: str, choices: [learner, voting, told, absent], required: true}
+  timeout: {description: "With O(state=voting), seconds to wait.", type: float, default: 90}
 """
 
-EXAMPLES = r"""
-- name: Add the member on meta3 again
-  horaedb.cluster.etcd_member:
-    topology: "{{ checked.topology }}"
-    host: meta3
-    state: learner
-  run_once: true
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description:
-    - The kind of failure, for programs. V(option), V(membership.refused), V(call.unreachable), or another kind that begins with C(call.). C(msg) has the
-      text.
-  returned: failure
-  type: str
-joined:
-  description: Whether O(host) was added as a learner (in check mode, would be). Its old data directory must be moved away before its start.
-  returned: when O(state=learner)
-  type: bool
-votes:
-  description: Whether O(host) is already a healthy member.
-  returned: when O(state=learner)
-  type: bool
-initial_cluster:
-  description:
-    - With O(state=learner), the value of C(initial-cluster) for the start of HoraeMeta on O(host).
-  returned: success
-  type: str
-elapsed:
-  description: With O(state=voting), seconds until the member had its vote.
-  returned: success
-  type: float
+kind: {description: "V(option), V(membership.refused) or V(call.*).", returned: failure, type: str}
+joined: {description: "Whether O(host) was added as a learner (in check mode, would be).", returned: when O(state=learner), type: bool}
+votes: {description: Whether O(host) is already a healthy member., returned: when O(state=learner), type: bool}
+initial_cluster: {description: "With O(state=learner), the value of C(initial-cluster) for the start of HoraeMeta on O(host).", returned: success, type: str}
+elapsed: {description: "With O(state=voting), seconds until the member had its vote.", returned: success, type: float}
 """
 
 from ansible.module_utils.basic import AnsibleModule

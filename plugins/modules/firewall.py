@@ -8,120 +8,43 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: firewall
-short_description: Applies the firewall rules of a host of a HoraeDB cluster
+short_description: "Internal: apply the firewall rules of a host"
 version_added: 0.6.0
 description:
-  - Closes the ports of O(rules) to all other sources, with the table C(inet horaedb_cluster) of nftables. The unit C(horaedb-firewall) loads it at boot,
-    before the daemons. Other ports and other tables aren't changed.
-  - Opens the same ports in firewalld and ufw, if they are active.
-  - Installs the package nftables if it is needed.
-  - Without O(rules), the options are derived from the inventory and from earlier tasks of the role C(horaedb.cluster.access).
-author:
-  - the horaedb.cluster authors (@horaedb)
+  - Closes ports to other sources with the nftables table C(inet horaedb_cluster), and opens them in firewalld and ufw. See docs/security.md.
+  - Without O(rules), the action plugin derives the options from the inventory and from earlier tasks of the role C(horaedb.cluster.access).
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.internal]
 options:
-  state:
-    description:
-      - V(present) applies O(rules).
-      - V(extended) also keeps the sources and ports of the former rules, for the time in which daemons move.
-      - V(absent) removes the table and the collection's rules in firewalld and ufw.
-    type: str
-    choices: [present, extended, absent]
-    default: present
+  state: {description: "V(extended) also keeps the former rules, while daemons move.", type: str, choices: [present, extended, absent], default: present}
   rules:
     description: The ports and their sources.
     type: list
     elements: dict
     default: []
     suboptions:
-      name:
-        description: Name of the rule, in lower-case letters.
-        type: str
-        required: true
-      ports:
-        description: TCP ports.
-        type: list
-        elements: int
-        required: true
-      hosts:
-        description: Keys of O(addresses) that may connect.
-        type: list
-        elements: str
-        default: []
-      networks:
-        description: Other IP addresses and networks that may connect.
-        type: list
-        elements: str
-        default: []
-      public:
-        description: Whether the table admits every source. This opens nothing in firewalld and ufw.
-        type: bool
-        default: false
-      essential:
-        description: Whether to refuse a new table that would cut an open connection to these ports.
-        type: bool
-        default: false
-  addresses:
-    description: Inventory host to the list of its IPv4 addresses and names. This host resolves the names.
-    type: dict
-    default: {}
-  excluded:
-    description: Keys of O(addresses) that also keep their former addresses.
-    type: list
-    elements: str
-    default: []
-  own_addresses:
-    description: The addresses from which this host connects to the others. They show later whether the host got a new address.
-    type: list
-    elements: str
-    default: []
-  table:
-    description: Whether to close the ports to other sources. V(false) removes the table.
-    type: bool
-    default: true
-  open_ports:
-    description: Whether to open the ports in firewalld and ufw. With V(false), the module doesn't change them.
-    type: bool
-    default: true
-attributes:
-  check_mode:
-    description: Reports the changes without making them.
-    support: full
-  diff_mode:
-    description: Shows the changed files, and the commands for ufw.
-    support: full
-  idempotent:
-    description: A table that was changed or deleted by hand is loaded again.
-    support: full
-  platform:
-    description: The hosts run Linux with systemd.
-    platforms: linux
-    support: full
-seealso:
-  - module: horaedb.cluster.connection_check
+      name: {description: "Name of the rule, in lower-case letters.", type: str, required: true}
+      ports: {description: TCP ports., type: list, elements: int, required: true}
+      hosts: {description: Keys of O(addresses) that may connect., type: list, elements: str, default: []}
+      networks: {description: Other IP addresses and networks that may connect., type: list, elements: str, default: []}
+      public: {description: Whether the table admits every source. This opens nothing in firewalld and ufw., type: bool, default: false}
+      essential: {description: Whether to refuse a new table that would cut an open connection to these ports., type: bool, default: false}
+  addresses: {description: Inventory host to the list of its IPv4 addresses and names., type: dict, default: {}}
+  excluded: {description: Keys of O(addresses) that also keep their former addresses., type: list, elements: str, default: []}
+  own_addresses: {description: "This host's source addresses, to detect a new address later.", type: list, elements: str, default: []}
+  table: {description: Whether to close the ports. V(false) removes the table., type: bool, default: true}
+  open_ports: {description: Whether to open the ports in firewalld and ufw., type: bool, default: true}
 """
 
-EXAMPLES = r"""
-- name: Admit only the members to etcd's peer port
-  horaedb.cluster.firewall:
-    rules:
-      - {name: peers, ports: [2380], hosts: [meta1, meta2]}
-    addresses: {meta1: [192.0.2.11], meta2: [192.0.2.12]}
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-steps:
-  description: The changed files and the commands.
-  returned: success
-  type: list
-  elements: str
+steps: {description: The changed files and the commands., returned: success, type: list, elements: str}
 has_former_rules:
   description: Whether O(state=extended) has kept a source or a port that O(state=present) would remove.
   returned: unless O(state=absent)
   type: bool
-opens:
-  description: Whether the change may admit connections that were blocked before.
-  returned: unless O(state=absent)
-  type: bool
+opens: {description: Whether the change may admit connections that were blocked before., returned: unless O(state=absent), type: bool}
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -8,84 +8,28 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lost_tables
-short_description: Lists the tables of a data node's lost disk and deletes their metadata
+short_description: "Internal: list the tables of a lost disk, and delete their metadata"
 version_added: 0.6.0
 description:
-  - With local storage, a data node's disk has the only copy of its tables. If the node returns with an empty disk, its shards don't open as long as HoraeMeta
-    lists these tables.
-  - After their metadata is deleted, the tables can't be recovered even if the disk is found. To recover the rows, restore a copy with
-    M(horaedb.cluster.data_copy).
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.attributes
+  - V(forgotten) deletes the metadata of a stopped data node's tables. They can't be recovered afterwards, even if the disk is found.
+  - V(agreed) runs on a running data node after a restore, and deletes the metadata of tables that the node doesn't have.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.internal]
 options:
-  host:
-    description: Inventory host of the data node. It must be stopped, except with O(state=agreed), which runs on this host.
-    type: str
-    required: true
-  state:
-    description:
-      - V(listed) changes nothing. V(forgotten) removes the tables' metadata.
-      - V(agreed) is for a data node that runs again after the node or HoraeMeta was restored from older data. It deletes the metadata of tables that the node
-        doesn't have, because each of them keeps a shard from opening. If the cause may be an unmounted disk, it requires O(consent).
-    type: str
-    choices: [listed, forgotten, agreed]
-    required: true
-  log:
-    description: With O(state=agreed), HoraeDB's log file, which contains the missing tables.
-    type: path
-  consent:
-    description: With O(state=agreed), allow the deletion even if the node has no tables at all or its data is in remote storage.
-    type: bool
-    default: false
-  metadata_age:
-    description: With O(state=agreed), the age of HoraeMeta's current metadata in seconds. A process that opened shards earlier must be restarted.
-    type: float
-attributes:
-  check_mode:
-    description: Only lists the tables, with every O(state).
-    support: full
-  diff_mode:
-    description: RV(tables) lists the tables.
-    support: none
-  idempotent:
-    description: There is nothing left to forget the second time.
-    support: full
-seealso:
-  - module: horaedb.cluster.data_copy
+  host: {description: Inventory host of the data node., type: str, required: true}
+  state: {description: The step., type: str, choices: [listed, forgotten, agreed], required: true}
+  log: {description: "With O(state=agreed), HoraeDB's log file, which contains the missing tables.", type: path}
+  consent: {description: Delete even if the node has no tables or uses remote storage. A disk may be unmounted., type: bool, default: false}
+  metadata_age: {description: Age of the metadata in seconds. A process that opened shards earlier must be restarted., type: float}
 """
 
-EXAMPLES = r"""
-- name: List the tables on the lost disk of db1
-  horaedb.cluster.lost_tables:
-    topology: "{{ checked.topology }}"
-    host: db1
-    state: listed
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description:
-    - The kind of failure, for programs. V(option), V(tables.unknown), V(call.unreachable), or another kind that begins with C(call.). C(msg) has the
-      text.
-  returned: failure
-  type: str
-tables:
-  description: Names of the tables.
-  returned: success
-  type: list
-  elements: str
-restart:
-  description: With O(state=agreed), whether HoraeDB must be restarted, because a shard failed to open or the process is older than O(metadata_age).
-  returned: success
-  type: bool
-shards:
-  description: The shards of these tables according to the assignment record. Empty with O(state=agreed).
-  returned: success
-  type: list
-  elements: int
+kind: {description: "V(option), V(tables.unknown) or V(call.*).", returned: failure, type: str}
+tables: {description: Names of the tables., returned: success, type: list, elements: str}
+restart: {description: Whether HoraeDB must be restarted., returned: success, type: bool}
+shards: {description: The shards of these tables according to the assignment record., returned: success, type: list, elements: int}
 """
 
 from ansible.module_utils.basic import AnsibleModule

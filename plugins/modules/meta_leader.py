@@ -32,7 +32,7 @@ options:
         data node that is down. It also restores the lost shard map of a dynamic cluster. It changes the leader every time.
       - V(cured) ends the member on O(host) if it hangs, and waits until it is back and the cluster has a leader that answers. It moves the leadership to
         another member first, then sends SIGKILL to the unit C(horaemeta), because a hung member ignores other signals, and starts the unit again. It must run
-        on O(host), as root. If the member doesn't hang, it does nothing. It records the event in the cluster's etcd, for M(horaedb.cluster.cluster_info).
+        on O(host), as root. If the member doesn't hang, it does nothing. It records the event in the cluster's etcd, for M(horaedb.cluster.cluster_status).
     type: str
     choices: [away, at, moved, cured]
     required: true
@@ -55,28 +55,29 @@ attributes:
     description: Nothing changes if the leadership is already in place, or if the member doesn't hang.
     support: full
 seealso:
-  - module: horaedb.cluster.cluster_info
-  - module: horaedb.cluster.daemon
+  - module: horaedb.cluster.topology_check
+  - module: horaedb.cluster.cluster_ready
 """
 
 EXAMPLES = r"""
-- name: Move the leadership away from a member before you stop it
-  horaedb.cluster.meta_leader:
-    topology: "{{ checked.topology }}"
-    state: away
-    host: "{{ inventory_hostname }}"
+- name: Prepare the first member for a stop
+  hosts: horaemeta[0]
+  gather_facts: false
+  tasks:
+    - name: Build the model of the cluster
+      horaedb.cluster.topology_check: {live: false}
+      register: checked
 
-- name: End a member that hangs
-  horaedb.cluster.meta_leader:
-    topology: "{{ checked.topology }}"
-    state: cured
-    host: meta2
-  delegate_to: meta2
+    - name: Move the leadership to another member
+      horaedb.cluster.meta_leader:
+        topology: "{{ checked.topology }}"
+        state: away
+        host: "{{ inventory_hostname }}"
+      register: leadership
 
-- name: Keep the shards of a static data node during a long downtime
-  horaedb.cluster.meta_leader:
-    topology: "{{ checked.topology }}"
-    state: moved
+    - name: Show the leader
+      ansible.builtin.debug:
+        var: leadership.leader
 """
 
 RETURN = r"""

@@ -8,92 +8,31 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: meta_restore
-short_description: Restores HoraeMeta's metadata on one member
+short_description: "Internal: restore HoraeMeta's metadata on one member"
 version_added: 0.6.0
 description:
-  - For a cluster that has permanently lost its quorum or all of its metadata. Restore all members from the same source.
-  - Requires C(etcdctl) or C(etcdutl) on the host. Debian's package etcd-client contains C(etcdctl).
-  - The playbook C(horaedb.cluster.restore) performs the whole restore and verifies the result. It refuses while there is a quorum.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.attributes
+  - V(listed) lists the sources. V(staged) prepares new directories. V(restored) stops HoraeMeta and replaces its directories; start all members together.
+  - V(renumbered) advances the table ids, once for each restore. V(ended) marks the restore as complete.
+  - V(emptied) stops HoraeMeta and moves its directories away, for a member that joins again.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.internal]
 options:
-  host:
-    description: Inventory host of the member. The task must run on this host.
-    type: str
-    required: true
-  state:
-    description:
-      - V(listed) lists the sources on this host and changes nothing.
-      - V(staged) prepares the new directories beside those in use. It refuses a source that is damaged or belongs to another cluster.
-      - V(restored) stops HoraeMeta and replaces its directories. It doesn't start HoraeMeta, because all members must be started together.
-      - V(emptied) stops HoraeMeta and moves its directories away, for a member that joins again (M(horaedb.cluster.etcd_member)).
-      - V(renumbered) advances the table ids after the members run again. The source doesn't contain later tables, and data nodes find rows by the table id, so
-        a new table must not get the id of a later one. Effective once for each restore.
-      - V(ended) marks the restore as complete, after all data nodes and HoraeMeta have the same tables (M(horaedb.cluster.lost_tables)).
-    type: str
-    choices: [listed, staged, restored, emptied, renumbered, ended]
-    required: true
-  snapshot_dir:
-    description: Directory with the snapshots for O(state=listed).
-    type: path
-  source:
-    description: With O(state=staged), a snapshot or a member's database on this host.
-    type: path
-  time:
-    description: Start time of the restore. Pass the same text to all members, and never reuse one. It keeps members with older data out of the cluster.
-    type: str
-  user:
-    description: The user that runs HoraeMeta and owns its data.
-    type: str
-    default: horaemeta
-  etcdctl:
-    description: Name or path of C(etcdctl) or C(etcdutl).
-    type: str
-    default: etcdctl
-attributes:
-  check_mode:
-    description: Only O(state=listed) does anything.
-    support: full
-  idempotent:
-    description: Each execution restores again.
-    support: none
-seealso:
-  - module: horaedb.cluster.meta_snapshot
-  - module: horaedb.cluster.etcd_member
+  host: {description: Inventory host of the member., type: str, required: true}
+  state: {description: The step., type: str, choices: [listed, staged, restored, emptied, renumbered, ended], required: true}
+  snapshot_dir: {description: Directory with the snapshots for O(state=listed)., type: path}
+  source: {description: "With O(state=staged), a snapshot or a member's database on this host.", type: path}
+  time: {description: "Start of the restore, the same on all members. Never reuse it, because it keeps members with older data out.", type: str}
+  user: {description: The user that runs HoraeMeta and owns its data., type: str, default: horaemeta}
+  etcdctl: {description: Name or path of C(etcdctl) or C(etcdutl)., type: str, default: etcdctl}
 """
 
-EXAMPLES = r"""
-- name: List the sources for a restore
-  horaedb.cluster.meta_restore:
-    topology: "{{ checked.topology }}"
-    host: "{{ inventory_hostname }}"
-    state: listed
-    snapshot_dir: /var/backups/horaemeta
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description: The kind of failure, for programs. V(option) or V(restore.unfit). C(msg) has the text.
-  returned: failure
-  type: str
-sources:
-  description:
-    - With O(state=listed), the member's own database and its newest snapshots, with C(path), C(kind), C(revision), C(keys), C(size) in bytes and
-      C(changed).
-  returned: success
-  type: list
-  elements: dict
-replaced:
-  description: With O(state=restored) and O(state=emptied), path of the former directories. Empty if there were none.
-  returned: success
-  type: str
-unfinished:
-  description: With O(state=renumbered), whether this member's metadata comes from a restore that isn't complete.
-  returned: success
-  type: bool
+kind: {description: V(option) or V(restore.unfit)., returned: failure, type: str}
+sources: {description: The member's database and its newest snapshots., returned: success, type: list, elements: dict}
+replaced: {description: "With O(state=restored) and O(state=emptied), path of the former directories.", returned: success, type: str}
+unfinished: {description: Whether the metadata comes from an incomplete restore., returned: success, type: bool}
 """
 
 from ansible.module_utils.basic import AnsibleModule

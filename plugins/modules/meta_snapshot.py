@@ -41,15 +41,26 @@ attributes:
     description: Each execution saves another snapshot.
     support: none
 seealso:
-  - module: horaedb.cluster.cluster_info
+  - module: horaedb.cluster.topology_check
 """
 
 EXAMPLES = r"""
-- name: Save the metadata on every member
-  horaedb.cluster.meta_snapshot:
-    topology: "{{ checked.topology }}"
-    host: "{{ inventory_hostname }}"
-    path: /var/backups/horaemeta
+- name: Save HoraeMeta's metadata on every member
+  hosts: horaemeta
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Build the model of the cluster
+      horaedb.cluster.topology_check: {live: false}
+      register: checked
+      run_once: true
+
+    - name: Save a snapshot
+      horaedb.cluster.meta_snapshot:
+        topology: "{{ checked.topology }}"
+        host: "{{ inventory_hostname }}"
+        path: /var/backups/horaemeta-manual
+        keep: 3
 """
 
 RETURN = r"""

@@ -8,77 +8,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_downtime
-short_description: Records the beginning and the end of a data node's planned downtime
+short_description: "Internal: record the beginning and the end of a data node's downtime"
 version_added: 0.2.0
 description:
-  - Records the downtime in the cluster's etcd, under C(/ansible/horaedb.cluster/<cluster>/downtimes). During a downtime, no other playbook of this
-    collection changes the cluster. M(horaedb.cluster.cluster_info) shows it.
-  - Doesn't stop or start anything. The playbook C(horaedb.cluster.downtime) does that.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.clock
-  - horaedb.cluster.attributes
+  - Stops and starts nothing. In dynamic topology, V(ended) also records the data nodes that had the node's shards, because they need a restart.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.clock, horaedb.cluster.internal]
 options:
-  state:
-    description:
-      - V(begun) records the downtime. An existing record keeps its start time. V(ended) deletes the record.
-      - In dynamic topology, V(ended) also records the data nodes that had the node's shards in the meantime. They must be restarted before another data node
-        leaves or joins. See RV(horaedb.cluster.cluster_ready#module:former_owners).
-    type: str
-    choices: [begun, ended]
-    required: true
-  host:
-    description: Inventory host of the data node.
-    type: str
-    required: true
-  who:
-    description: The person responsible for the downtime.
-    type: str
-    default: somebody
-  by_hand:
-    description: An operator works on the host and will end the downtime. Playbooks don't end it.
-    type: bool
-    default: false
-    version_added: 0.6.0
-attributes:
-  check_mode:
-    description: Reads the record and writes nothing.
-    support: full
-  diff_mode:
-    description: Shows the note before and after.
-    support: full
-  idempotent:
-    description: An existing record keeps its start time.
-    support: full
-seealso:
-  - module: horaedb.cluster.operation
-  - module: horaedb.cluster.cluster_info
+  state: {description: An existing record keeps its start time., type: str, choices: [begun, ended], required: true}
+  host: {description: Inventory host of the data node., type: str, required: true}
+  who: {description: The person responsible for the downtime., type: str, default: somebody}
+  by_hand: {description: Whether only an operator may end the downtime., type: bool, default: false}
 """
 
-EXAMPLES = r"""
-- name: Record the downtime of this data node
-  horaedb.cluster.node_downtime:
-    topology: "{{ checked.topology }}"
-    host: "{{ inventory_hostname }}"
-    state: begun
-    who: "{{ checked.operation.who }}"
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description: The kind of failure, for programs. V(option), V(call.unreachable), or another kind that begins with C(call.). C(msg) has the text.
-  returned: failure
-  type: str
-since:
-  description: Start time of the downtime, UTC. V(null) if there is none.
-  returned: success
-  type: str
-seconds:
-  description: Duration of the downtime, according to O(now) or the clocks of the hosts that wrote and read the record. V(null) if there is none.
-  returned: success
-  type: float
+kind: {description: V(option) or V(call.*)., returned: failure, type: str}
+since: {description: "Start time of the downtime, UTC.", returned: success, type: str}
+seconds: {description: Duration of the downtime., returned: success, type: float}
 """
 
 

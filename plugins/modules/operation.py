@@ -8,153 +8,36 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: operation
-short_description: Manages the operation lock and the journal of a HoraeDB cluster
+short_description: "Internal: manage the operation lock and the journal"
 version_added: 0.2.0
 description:
-  - Only one playbook at a time may change a cluster, even from several controllers. The lock is a key with a lease in the cluster's etcd. Before the first
-    deployment it is a file on the host that runs the task.
-  - Each operation has one entry in the journal, in the same etcd. M(horaedb.cluster.cluster_info) returns it.
-  - O(state=begun) also reads the cluster's state for M(horaedb.cluster.topology_check). M(horaedb.cluster.cluster_ready) ends an operation after its final
-    test.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.clock
-  - horaedb.cluster.attributes
+  - V(begun) reads the cluster, acquires the lock and creates the journal entry. V(step) renews the lock and records O(name).
+  - V(ended) closes the entry and releases the lock. With O(result=failed) it doesn't fail if etcd is unreachable.
+  - V(dropped) deletes the entry and releases the lock, for an operation that was refused before any change.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.clock, horaedb.cluster.internal]
 options:
-  state:
-    description:
-      - V(begun) reads the cluster, acquires the lock and creates the journal entry. It fails if another operation has the lock, and names that operation. It
-        takes over the lock of a dead process on this controller. If the leader hangs, it moves the leadership, because no table is reachable until then.
-        M(horaedb.cluster.meta_leader) then ends the hung member on its host.
-      - V(step) renews the lock and records the step O(name). It fails if another operation has taken over the lock.
-      - V(ended) closes the entry with O(result) and releases the lock. With O(result=failed), RV(msg) has the message for the operator, and the module
-        doesn't fail if etcd is unreachable.
-      - V(dropped) deletes the entry and releases the lock, for an operation that was refused before any change.
-    type: str
-    choices: [begun, step, ended, dropped]
-    required: true
-  operation:
-    description: RV(operation) as returned by V(begun) or M(horaedb.cluster.topology_check). The action plugin sets it for O(state=begun).
-    type: dict
-  name:
-    description: Description of the next step. Required for O(state=step).
-    type: str
-  result:
-    description: Result of the operation.
-    type: str
-    choices: [ok, failed]
-    default: ok
-  reason:
-    description: Cause of the failure, without secrets. Only its first lines are stored.
-    type: str
-    default: ''
-  before:
-    description: The daemons before the operation, as inventory host to daemon to C(version) and C(generation).
-    type: dict
-    default: {}
-  after:
-    description: The current daemons, in the same form.
-    type: dict
-    default: {}
-  ttl:
-    description: Seconds until the lock expires if it isn't renewed. The next step must begin earlier.
-    type: int
-    default: 600
-  settle:
-    description: Seconds to wait for a leader while a quorum of the members answers. See M(horaedb.cluster.cluster_info).
-    type: float
-    default: 20
-  take_over:
-    description:
-      - Ids of operations whose locks are taken over. The message of a refused run contains the id.
-      - The playbooks set it from the variable C(horaedb_cluster_break_lock).
-    type: list
-    elements: str
-    default: []
-attributes:
-  check_mode:
-    description: Acquires no lock and reports no change. Warns if another operation has the lock.
-    support: full
-  idempotent:
-    description: Each step is an entry of the journal. Acquiring or releasing the lock again changes nothing.
-    support: partial
-seealso:
-  - module: horaedb.cluster.topology_check
-  - module: horaedb.cluster.cluster_ready
+  state: {description: The step., type: str, choices: [begun, step, ended, dropped], required: true}
+  operation: {description: RV(operation). The action plugin sets it for O(state=begun)., type: dict}
+  name: {description: Description of the next step., type: str}
+  result: {description: Result of the operation., type: str, choices: [ok, failed], default: ok}
+  reason: {description: "Cause of the failure, without secrets.", type: str, default: ""}
+  before: {description: "The daemons before the operation, as inventory host to daemon to C(version) and C(generation).", type: dict, default: {}}
+  after: {description: "The current daemons, in the same form.", type: dict, default: {}}
+  ttl: {description: Seconds until the lock expires if it isn't renewed., type: int, default: 600}
+  settle: {description: Seconds to wait for a leader while a quorum of the members answers., type: float, default: 20}
+  take_over: {description: Ids of operations whose locks are taken over., type: list, elements: str, default: []}
 """
 
-EXAMPLES = r"""
-- name: Acquire the lock
-  horaedb.cluster.operation:
-    state: begun
-    topology: "{{ checked.topology }}"
-  register: begun
-  run_once: true
-
-- name: Renew the lock before the next host
-  horaedb.cluster.operation:
-    state: step
-    topology: "{{ checked.topology }}"
-    operation: "{{ begun.operation }}"
-    name: restart {{ inventory_hostname }}
-
-- name: Release the lock
-  horaedb.cluster.operation:
-    state: ended
-    topology: "{{ checked.topology }}"
-    operation: "{{ begun.operation }}"
-  run_once: true
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-host:
-  description: The inventory host from which the lock was acquired. Before the first deployment, the lock is a file on this host.
-  returned: success with O(state=begun)
-  type: str
-kind:
-  description:
-    - The kind of failure, for programs. V(option), V(lock.held), V(lock.lost), V(call.unreachable), or another kind that begins with C(call.). C(msg) has
-      the text.
-  returned: failure
-  type: str
-operation:
-  description: The operation. Pass it to its later tasks.
-  returned: success
-  type: dict
-  contains:
-    id:
-      description: Id of the operation.
-      type: str
-    what:
-      description: The playbook and its limit.
-      type: str
-    who:
-      description: User on the controller.
-      type: str
-    controller:
-      description: Host name of the controller.
-      type: str
-    since:
-      description: Start time, UTC.
-      type: str
-holder:
-  description: The operation that holds the lock, in the form of RV(operation).
-  returned: when it is refused
-  type: dict
-observation:
-  description: The state of the cluster, as returned by M(horaedb.cluster.cluster_info).
-  returned: for O(state=begun)
-  type: dict
-topology:
-  description: O(topology), for tasks that release the lock.
-  returned: for O(state=begun)
-  type: dict
-msg:
-  description: The result as text.
-  returned: always
-  type: str
+host: {description: The inventory host from which the lock was acquired., returned: success with O(state=begun), type: str}
+kind: {description: "V(option), V(lock.held), V(lock.lost) or V(call.*).", returned: failure, type: str}
+operation: {description: "The fields of the class C(Operation), for later tasks.", returned: success, type: dict}
+holder: {description: "The operation that holds the lock, in the form of RV(operation).", returned: when it is refused, type: dict}
+observation: {description: "The state of the cluster, as returned by M(horaedb.cluster.cluster_info).", returned: for O(state=begun), type: dict}
+topology: {description: "O(topology), for tasks that release the lock.", returned: for O(state=begun), type: dict}
 """
 
 from datetime import datetime

@@ -8,45 +8,27 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: procedure
-short_description: Runs a procedure of the collection's roles on one host
+short_description: "Internal: run a procedure of the roles on one host"
 version_added: 0.6.0
 description:
-  - Runs one function of C(plugins/module_utils/procedures), such as the restart of a data node. Every procedure can be repeated after an interruption.
-  - This module is internal and may change in any release. Use the roles and playbooks, which run preflight and stage the daemons first.
+  - Runs one function of C(plugins/module_utils/procedures). Every procedure can be repeated after an interruption.
   - The action plugin sets all options except O(name) and O(options) from the results of the role preflight and of the daemons' roles.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.clock
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.clock, horaedb.cluster.internal]
 options:
   name: {description: Name of the function., type: str, required: true}
   options: {description: Arguments of the function., type: dict, default: {}}
   host: {description: The inventory host on which the module runs., type: str, required: true}
-  topology: {description: The result C(topology) of M(horaedb.cluster.topology_check)., type: dict, required: true}
+  topology: {description: The cluster model., type: dict, required: true}
   operation: {description: The operation that holds the lock., type: dict}
   context: {description: Further fields of the class C(Context)., type: dict, default: {}}
   progress: {description: The completed steps of an unfinished procedure., type: dict, default: {}}
-attributes:
-  check_mode: {description: Runs the checks and changes nothing., support: full}
-  diff_mode: {description: The task that stages a daemon shows the changed files., support: none}
-  idempotent: {description: A forced restart is repeated each time., support: partial}
-  platform: {description: The hosts run Linux., platforms: linux, support: full}
-seealso:
-  - module: horaedb.cluster.daemon
 """
 
-EXAMPLES = r"""
-- name: Restart the member
-  horaedb.cluster.procedure:
-    name: restart_member
-    options: {force: true}
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-unfinished:
-  description: The options with which to resume the procedure, after the members in RV(hung) were ended or else the only member was restarted.
-  returned: if the procedure waits for a task on a member's host
-  type: dict
+unfinished: {description: The options with which to resume the procedure., returned: if the procedure waits for a task on a member's host, type: dict}
 hung: {description: Hosts of hung members., returned: with RV(unfinished), type: list, elements: str}
 is_done: {description: An earlier run has replaced the data of the data node., returned: by the checks of a lost disk, type: bool}
 shards: {description: The tables of each shard according to the log., returned: by C(read_logged_tables), type: dict}

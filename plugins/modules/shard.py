@@ -28,7 +28,7 @@ options:
     description: Shard to which O(others) applies.
     type: int
   others:
-    description: Maximum number of other shards on the shard's data node. V(-1) removes the limit.
+    description: Maximum number of other shards on the shard's data node. V(0) reserves the node, and V(-1) removes the limit.
     type: int
 attributes:
   check_mode:
@@ -38,25 +38,29 @@ attributes:
     description: A second run changes nothing.
     support: full
 seealso:
-  - module: horaedb.cluster.cluster
+  - module: horaedb.cluster.topology_check
+  - module: horaedb.cluster.cluster_status
 """
 
 EXAMPLES = r"""
-- name: Freeze the scheduler
-  horaedb.cluster.shard:
-    topology: "{{ checked.topology }}"
-    frozen: true
+- name: Change the placement of shards in a dynamic cluster
+  hosts: horaemeta[0]
+  gather_facts: false
+  tasks:
+    - name: Build the model of the cluster
+      horaedb.cluster.topology_check: {live: false}
+      register: checked
 
-- name: Reserve a data node for a shard
-  horaedb.cluster.shard:
-    topology: "{{ checked.topology }}"
-    shard: 3
-    others: 0
+    - name: Unfreeze the scheduler
+      horaedb.cluster.shard:
+        topology: "{{ checked.topology }}"
+        frozen: false
 
-- name: Unfreeze the scheduler
-  horaedb.cluster.shard:
-    topology: "{{ checked.topology }}"
-    frozen: false
+    - name: Remove the reservation of a data node for shard 0
+      horaedb.cluster.shard:
+        topology: "{{ checked.topology }}"
+        shard: 0
+        others: -1
 """
 
 RETURN = r"""

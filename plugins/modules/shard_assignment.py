@@ -8,172 +8,36 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: shard_assignment
-short_description: Finds and restores forgotten shards
+short_description: "Internal: find and restore forgotten shards"
 version_added: 0.2.0
 description:
-  - A static HoraeDB cluster deletes the shards of a data node from its shard map after 10 seconds without a heartbeat, and never restores them. This module
-    restores them if the node's disk is intact.
-  - It finds the forgotten shards by comparing the shard map, the assignment record in the cluster's etcd, and the shards that each data node reports. It
-    doesn't use HoraeMeta's diagnosis, which is empty even if every table is lost.
-  - A shard may only return to the data node that has its data. If that node is in doubt, the module refuses.
-  - In a dynamic cluster only the shard map is lost, and the data nodes continue to serve. There the module moves the leadership, because a new leader accepts
-    the reports of the data nodes.
-author:
-  - the horaedb.cluster authors (@horaedb)
-extends_documentation_fragment:
-  - horaedb.cluster.cluster
-  - horaedb.cluster.attributes
+  - V(planned) returns the plan, even if it would be refused. V(restored) executes it. V(static) only ends an interrupted repair. See docs/repair.md.
+  - V(renamed) records the shards of a stopped static data node under its new name. After the node's start, V(restored) restores them.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.internal]
 options:
-  state:
-    description:
-      - V(planned) returns the forgotten shards and the planned repair. It changes nothing, and succeeds even if the repair would be refused.
-      - V(static) only ends an interrupted repair (RV(dynamic_left)). It sets the topology type back to static and moves the leadership once, because the
-        current leader may run the dynamic scheduler.
-      - V(restored) restores the forgotten shards. During the repair the cluster has the topology type C(dynamic). The module always sets it back, even if a
-        signal stops it. After a SIGKILL, the next call sets it back first.
-      - V(renamed) is for a stopped static data node whose address or gRPC port changes, and with it its name. It removes the shards from the shard map and
-        records them under the new name. After the node's start, V(restored) restores them.
-    type: str
-    choices: [planned, static, restored, renamed]
-    default: planned
-  host:
-    description: With O(state=renamed), inventory host of the data node.
-    type: str
-    version_added: 0.6.0
-  shards:
-    description:
-      - The data node of each shard, as shard to inventory host or node name. A copy of the assignment record works, too.
-      - For the shards that it contains, it overrides the assignment record.
-    type: dict
-    default: {}
-  evidence:
-    description:
-      - The shards with files on each host's disk, as inventory host to list of shards. M(horaedb.cluster.shard_evidence) returns them for one host.
-      - The module refuses if O(shards) assigns a shard to a host without its files while another host has them.
-    type: dict
-    default: {}
-  from_evidence:
-    description: Use RV(proposal), if it is sure, for shards that neither the assignment record nor O(shards) contains.
-    type: bool
-    default: false
-  timeout:
-    description: Seconds for the whole repair. A shard with a long write-ahead log takes minutes to open.
-    type: float
-    default: 300.0
-attributes:
-  check_mode:
-    description: Shows the plan, and fails if the repair is impossible. Data nodes that need a restart first cause no failure.
-    support: full
-  diff_mode:
-    description: Shows HoraeMeta's view before and after.
-    support: full
-  idempotent:
-    description: Changes nothing if no shard is forgotten.
-    support: full
-seealso:
-  - module: horaedb.cluster.shard_evidence
-  - module: horaedb.cluster.cluster_ready
+  state: {description: The step., type: str, choices: [planned, static, restored, renamed], default: planned}
+  host: {description: "With O(state=renamed), inventory host of the data node.", type: str}
+  shards: {description: Shard to inventory host or node name. Overrides the assignment record., type: dict, default: {}}
+  evidence: {description: "The shards with files on each host's disk, as inventory host to list of shards.", type: dict, default: {}}
+  from_evidence: {description: "Use RV(proposal), if it is sure, for shards without a known data node.", type: bool, default: false}
+  timeout: {description: Seconds for the repair. A shard with a long WAL takes minutes to open., type: float, default: 300.0}
 """
 
-EXAMPLES = r"""
-- name: Find forgotten shards
-  horaedb.cluster.shard_assignment:
-    topology: "{{ checked.topology }}"
-  register: plan
-  run_once: true
-
-- name: Show the plan
-  ansible.builtin.debug:
-    msg: "{{ plan.plan }}"
-  run_once: true
-
-- name: Restore the forgotten shards
-  horaedb.cluster.shard_assignment:
-    topology: "{{ checked.topology }}"
-    state: restored
-  run_once: true
-
-- name: Restore the shards without a record, from a list
-  horaedb.cluster.shard_assignment:
-    topology: "{{ checked.topology }}"
-    state: restored
-    shards:
-      0: db1
-      1: db2
-      2: db1
-  run_once: true
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description: The kind of failure, for programs. V(option) or V(repair.not_restored). C(msg) has the text.
-  returned: failure
-  type: str
-lost:
-  description: Forgotten shards with a known data node, as shard to inventory host.
-  returned: success
-  type: dict
-  sample: {"0": db1, "3": db1}
-unplaced:
-  description: Forgotten shards that neither the assignment record nor O(shards) contains.
-  returned: success
-  type: list
-  elements: int
-restart:
-  description:
-    - Inventory hosts whose HoraeDB must be restarted first, one at a time, because it still serves forgotten shards. The shard map only follows a change in
-      the report of a data node.
-  returned: success
-  type: list
-  elements: str
-kept:
-  description: Inventory host to the shards that are still mapped to it. The host has these shards after a restart.
-  returned: success
-  type: dict
-refusals:
-  description: The reasons why no shard can be restored now, one sentence each, with the remedy.
-  returned: success
-  type: list
-  elements: str
-dynamic_left:
-  description:
-    - Whether an interrupted repair left the topology type C(dynamic) in a static cluster, or its leader runs the dynamic scheduler.
-  returned: success
-  type: bool
-pending:
-  description: Whether a repair is necessary.
-  returned: success
-  type: bool
-plan:
-  description: The plan as text, one line for each step.
-  returned: success
-  type: list
-  elements: str
-proposal:
-  description: The probable data nodes of the RV(unplaced) shards, V(null) if there are none.
-  returned: success
-  type: dict
-  contains:
-    shards:
-      description: Shard to inventory host.
-      type: dict
-    sure:
-      description:
-        - Whether the proposal is free of doubt. Each shard is served by exactly one data node or has files on exactly one, all disks were checked, and the
-          files of the mapped shards are on their data nodes. A shard without tables can go to any data node.
-      type: bool
-    why:
-      description: The evidence, one sentence for each shard and each doubt.
-      type: list
-      elements: str
-restored:
-  description: The restored shards, as shard to inventory host. In check mode, those that would be restored.
-  returned: success
-  type: dict
-msg:
-  description: The result as text.
-  returned: always
-  type: str
+kind: {description: V(option) or V(repair.not_restored)., returned: failure, type: str}
+lost: {description: "Forgotten shards with a known data node, as shard to inventory host.", returned: success, type: dict}
+unplaced: {description: Forgotten shards that neither the assignment record nor O(shards) contains., returned: success, type: list, elements: int}
+restart: {description: "Hosts to restart first, because they still serve forgotten shards.", returned: success, type: list, elements: str}
+kept: {description: Inventory host to the shards that are still mapped to it., returned: success, type: dict}
+refusals: {description: "The reasons why no shard can be restored now, one sentence each, with the remedy.", returned: success, type: list, elements: str}
+dynamic_left: {description: Whether an interrupted repair left a static cluster dynamic., returned: success, type: bool}
+pending: {description: Whether a repair is necessary., returned: success, type: bool}
+plan: {description: "The plan as text, one line for each step.", returned: success, type: list, elements: str}
+proposal: {description: "The probable data nodes of the RV(unplaced) shards, V(null) if there are none.", returned: success, type: dict}
+restored: {description: "The restored shards, as shard to inventory host.", returned: success, type: dict}
 """
 
 from ansible.module_utils.basic import AnsibleModule

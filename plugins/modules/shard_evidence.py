@@ -8,66 +8,24 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: shard_evidence
-short_description: Finds the shards with files on a data node's disk
+short_description: "Internal: find the shards with files on a data node's disk"
 version_added: 0.2.0
 description:
-  - Without an assignment record, only the disks show which data node has the data of a forgotten shard.
-  - Reads the directories C(wal) and C(manifest) of a local WAL. Each shard has a subdirectory there, named after its number. Other names are ignored.
-  - Empty directories and files don't count. HoraeDB creates C(seg_0) in its full length for every shard that it opens, so this file only counts if it
-    contains a record.
-  - Changes nothing, and works while HoraeDB runs.
-author:
-  - the horaedb.cluster authors (@horaedb)
+  - "Reads a local WAL, also while HoraeDB runs. Fails for other types: RocksDB has another layout, and Kafka and OceanBase aren't on this disk."
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.internal]
 options:
-  topology:
-    description: The cluster, as returned in RV(horaedb.cluster.topology_check#module:topology). Use either this with O(host), or O(paths).
-    type: dict
-  host:
-    description: Inventory host of the data node. The task must run on this host.
-    type: str
-  paths:
-    description: Data directories of local WALs.
-    type: list
-    elements: path
-extends_documentation_fragment:
-  - horaedb.cluster.attributes
-  - horaedb.cluster.attributes.read_only
-notes:
-  - The names of the shards' directories and the format of an empty segment come from the sources of HoraeDB 2.1.0
-    (C(src/wal/src/local_storage_impl)); they weren't measured.
-  - Fails for other types of WAL. RocksDB uses another layout, and Kafka and OceanBase aren't on this disk.
-seealso:
-  - module: horaedb.cluster.shard_assignment
+  topology: {description: "The cluster model. Set either this and O(host), or O(paths).", type: dict}
+  host: {description: Inventory host of the data node., type: str}
+  paths: {description: Data directories of local WALs., type: list, elements: path}
 """
 
-EXAMPLES = r"""
-- name: Read the disk of this data node
-  horaedb.cluster.shard_evidence:
-    topology: "{{ checked.topology }}"
-    host: "{{ inventory_hostname }}"
-  register: disk
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-kind:
-  description: The kind of failure, for programs. V(option), V(disk.empty) if the directory doesn't exist, or V(disk.unreadable). C(msg) has the text.
-  returned: failure
-  type: str
-shards:
-  description: The shards with files on this disk.
-  returned: success
-  type: list
-  elements: int
-  sample: [0, 3, 6]
-found:
-  description: Shard to the directories with its files.
-  returned: success
-  type: dict
-  sample: {"0": [/var/lib/horaedb/wal/0, /var/lib/horaedb/manifest/0]}
-msg:
-  description: The reason of the failure.
-  returned: failure
-  type: str
+kind: {description: "V(option), V(disk.empty) or V(disk.unreadable).", returned: failure, type: str}
+shards: {description: The shards with files on this disk., returned: success, type: list, elements: int}
+found: {description: Shard to the directories with its files., returned: success, type: dict}
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -8,48 +8,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: show
-short_description: Prints a text with its line breaks
+short_description: "Internal: print a text with its line breaks"
 version_added: 0.6.0
 description:
-  - Prints tables and reports so that they are readable with Ansible's default configuration, which shows a line break in a result as C(\n).
-  - With a stdout callback other than C(default), the callback prints the text as part of the result.
-author:
-  - the horaedb.cluster authors (@horaedb)
+  - Ansible's default callback shows a line break in a result as C(\n). Other callbacks print the text as part of the result.
+author: the horaedb.cluster authors (@horaedb)
+extends_documentation_fragment: [horaedb.cluster.internal]
 options:
-  text:
-    description: The text to print.
-    type: str
-    required: true
-  refuse:
-    description: Print the text as an error, and fail.
-    type: bool
-    default: false
-extends_documentation_fragment:
-  - horaedb.cluster.attributes
-  - horaedb.cluster.attributes.read_only
-attributes:
-  action:
-    description: Runs on the controller.
-    support: full
-  platform:
-    description: The controller may be any POSIX system.
-    platforms: posix
-    support: full
-seealso:
-  - module: horaedb.cluster.cluster_status
+  text: {description: The text to print., type: str, required: true}
+  refuse: {description: "Print the text as an error, and fail.", type: bool, default: false}
 """
 
-EXAMPLES = r"""
-- name: Show the state of the cluster
-  horaedb.cluster.show:
-    text: "{{ status.text }}"
-  run_once: true
-"""
+EXAMPLES = "# Only supported modules have examples."
 
 RETURN = r"""
-msg:
-  description: The printed text.
-  returned: success
-  type: str
-  sample: "metrics: 3 members, 3 data nodes"
+msg: {description: The printed text., returned: success, type: str}
 """

@@ -41,15 +41,11 @@ options:
     description: Whether errors make the task fail. If V(false), they are only returned.
     type: bool
     default: true
-  claim:
-    description:
-      - The ownership mark of the prefix, RV(horaedb.cluster.topology_check#module:claim). If set, nothing is tested. The mark is written to the object
-        C(.horaedb-cluster-owner) below the prefix and read back.
-    type: dict
   timeout:
     description: Timeout of each step in seconds, for a connection as well as for an answer.
     type: float
     default: 5.0
+  claim: {description: "Internal. The owner mark to write to C(.horaedb-cluster-owner) below the prefix. If it is set, nothing is tested.", type: dict}
 extends_documentation_fragment:
   - horaedb.cluster.attributes
 attributes:
@@ -74,27 +70,18 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Check the storage of every data node without a deployment
+- name: Test the storage from every data node
   hosts: horaedb
   gather_facts: false
+  become: true
   tasks:
-    - name: Check the storage that the inventory defines
+    - name: Test the object store and the WAL of the inventory
       horaedb.cluster.storage_check:
+      register: tested
 
-- name: Check a bucket before you add it to the inventory
-  hosts: horaedb
-  gather_facts: false
-  tasks:
-    - name: Check the bucket
-      horaedb.cluster.storage_check:
-        object_store:
-          type: S3
-          endpoint: https://s3.example.com
-          region: eu-central-1
-          bucket: horaedb
-          prefix: production
-          key_id: "{{ vault_key_id }}"
-          key_secret: "{{ vault_key_secret }}"
+    - name: Show the warnings
+      ansible.builtin.debug:
+        var: tested.storage.findings
 """
 
 RETURN = r"""

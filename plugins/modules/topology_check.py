@@ -11,9 +11,9 @@ module: topology_check
 short_description: Validates the inventory and the running cluster
 version_added: 0.1.0
 description:
-  - Builds a model of the cluster from the variables of all its hosts, validates it, and compares it with the running cluster and with
-    the data on the hosts' disks. Reports all findings at once, each with its rule, its hosts, the conflicting values and the variable
-    to change.
+  - Builds a model of the cluster from the variables of all its hosts, validates it, and compares it with the running cluster. Reports all
+    findings at once, each with its rule, its hosts, the conflicting values and the variable to change.
+  - It doesn't check the hosts' disks and connections. The playbook C(horaedb.cluster.preflight) does.
   - Validates the values that the daemons will use. Their environment overrides their file, so C(horaemeta_environment) overrides
     C(horaemeta_settings), which overrides the variable.
   - Uses the variables of the roles horaemeta, horaedb and meta_proxy, with the roles' defaults. Every host's variables are evaluated as in a
@@ -31,99 +31,8 @@ options:
       - V(false) runs on the controller only and needs no connection.
     type: bool
     default: true
-  states:
-    description:
-      - The state of the hosts, RV(horaedb.cluster.host_check#module:state) by inventory host. Omit hosts that this run can't reach.
-      - Without it there are no findings about data on disks, binaries for another architecture, two inventory names for one machine, and members or nodes
-        that a new cluster would miss.
-    type: dict
-    default: {}
-  deploy:
-    description:
-      - Whether the roles will run on the hosts of this play. If so, the variables are also validated by the roles' argument_specs, including required
-        variables, and the binaries on the controller are checked. This happens for all hosts at once, before the first host is changed.
-    type: bool
-    default: false
   variables:
-    description: Whether to refuse unknown variable names and wrong types. O(deploy) always does.
-    type: bool
-    default: false
-    version_added: 0.6.0
-  acquired_lock:
-    description:
-      - The result of M(horaedb.cluster.operation) with C(state=begun). It contains a reading of the running cluster, which is validated here, so that the
-        lock and the reading need only one execution. Rules that O(deploy) has already checked without O(live) aren't checked again.
-      - If the topology is refused, the lock is released and the journal gets no entry.
-    type: dict
-    version_added: 0.6.0
-  operation:
-    description: Whether to acquire the operation lock too. Use M(horaedb.cluster.operation) and O(acquired_lock) instead.
-    type: bool
-    default: false
-  downtimes:
-    description: Inventory hosts whose planned downtime is expected in this operation and therefore not a finding.
-    type: list
-    elements: str
-    default: []
-  repair:
-    description:
-      - Whether this run is a repair. A topology type that an interrupted repair left behind is then no finding, because this run sets it back
-        (M(horaedb.cluster.shard_assignment)). Nor are an unavailable binary, or a node count or shard total that the running cluster can't
-        adopt, because a repair doesn't apply them.
-    type: bool
-    default: false
-  restore:
-    description:
-      - Whether this run restores HoraeMeta's metadata (M(horaedb.cluster.meta_restore)). Empty members are then no finding, even if data nodes hold data.
-        A working quorum is a finding.
-    type: bool
-    default: false
-    version_added: 0.6.0
-  start_over:
-    description:
-      - Whether this run can recreate a cluster that was never verified and has no tables. Differences between that cluster and the inventory are then no
-        findings, and RV(start_over) is returned.
-    type: bool
-    default: false
-    version_added: 0.6.0
-  replaced:
-    description:
-      - Hosts whose members will rejoin the running cluster (M(horaedb.cluster.etcd_member)), and names of members that will leave it. These members may be
-        empty or new, or missing in the inventory.
-    type: list
-    elements: str
-    default: []
-    version_added: 0.6.0
-  moved:
-    description: Hosts whose daemons may be moved to other directories, users, addresses and names. The necessary moves are then no findings.
-    type: list
-    elements: str
-    default: []
-    version_added: 0.6.0
-  seen_again:
-    description: Hosts of RV(unseen) that were checked in the meantime. O(states) contains the results.
-    type: list
-    elements: str
-    default: []
-    version_added: 0.5.0
-  storage:
-    description:
-      - The state of the data nodes' remote storage, RV(horaedb.cluster.storage_check#module:storage) by inventory host. It is validated too.
-        Storage that belongs to another cluster is refused, unless the variable C(horaedb_cluster_take_storage) names that cluster.
-    type: dict
-    default: {}
-  connections:
-    description: The results of M(horaedb.cluster.connection_check) by inventory host. Failed connections are refused.
-    type: dict
-    default: {}
-    version_added: 0.6.0
-  users_files:
-    description: Data node to the reason why the file in C(horaedb_settings.server.auth.source) can't be used there. Each reason is a finding.
-    type: dict
-    default: {}
-    version_added: 0.6.0
-  brief:
-    description: Whether a refusal returns only its message. Ansible prints the whole result of a failed task.
+    description: Whether to refuse unknown variable names and wrong types.
     type: bool
     default: false
     version_added: 0.6.0
@@ -132,6 +41,21 @@ options:
     type: bool
     default: false
     version_added: 0.6.0
+  states: {description: Internal. RV(horaedb.cluster.host_check#module:state) by host. The rules about disks and machines need it., type: dict, default: {}}
+  deploy: {description: Internal. Also validate the roles' required variables and the programs., type: bool, default: false}
+  acquired_lock: {description: Internal. The result of M(horaedb.cluster.operation) with C(state=begun). A refusal releases this lock., type: dict}
+  operation: {description: Internal. The former way to acquire the lock. Use O(acquired_lock)., type: bool, default: false}
+  downtimes: {description: Internal. Hosts whose planned downtime is no finding., type: list, elements: str, default: []}
+  repair: {description: "Internal. Accept an interrupted repair, and changes that a repair doesn't apply.", type: bool, default: false}
+  restore: {description: "Internal. Accept empty members, and refuse a working quorum.", type: bool, default: false}
+  start_over: {description: Internal. Accept differences from a cluster that was never verified and has no tables., type: bool, default: false}
+  replaced: {description: Internal. Members that will rejoin or leave the cluster., type: list, elements: str, default: []}
+  moved: {description: "Internal. Hosts whose directories, users, addresses and names may change.", type: list, elements: str, default: []}
+  seen_again: {description: Internal. Hosts of RV(unseen) that O(states) now contains., type: list, elements: str, default: []}
+  storage: {description: Internal. RV(horaedb.cluster.storage_check#module:storage) by host., type: dict, default: {}}
+  connections: {description: Internal. The results of M(horaedb.cluster.connection_check) by host., type: dict, default: {}}
+  users_files: {description: Internal. Data node to the reason why its file of users can't be used., type: dict, default: {}}
+  brief: {description: Internal. Return only the message of a refusal., type: bool, default: false}
 attributes:
   action:
     description: Runs on the controller. Only the running cluster is read from the host.
@@ -146,45 +70,24 @@ notes:
   - Run it with C(run_once). With O(live) the host that runs the task must reach the HTTP ports and HoraeMeta's client port of all hosts.
   - Variables in C(vars) of a play apply to that play only. Define the cluster in the inventory, so that every play validates the same values.
 seealso:
-  - module: horaedb.cluster.host_check
-  - module: horaedb.cluster.cluster_info
+  - module: horaedb.cluster.cluster_status
+  - module: horaedb.cluster.config_check
   - module: horaedb.cluster.storage_check
 """
 
 EXAMPLES = r"""
-- name: Validate the topology in a custom play, with other group names
-  hosts: metadata:timeseries
-  gather_facts: false
-  any_errors_fatal: true
-  vars:
-    horaemeta_group: metadata
-    horaedb_group: timeseries
-  tasks:
-    - name: Check every host
-      horaedb.cluster.host_check:
-      register: looked
-
-    - name: Validate the topology and the running cluster
-      horaedb.cluster.topology_check:
-        states: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['looked', 'state']))) }}"
-      register: checked
-      run_once: true
-
-- name: Validate an inventory without connecting to any host
-  hosts: localhost
+- name: Compare the inventory with the running cluster
+  hosts: horaemeta[0]
   gather_facts: false
   tasks:
-    - name: Validate the topology
+    - name: Validate the variables and the topology
       horaedb.cluster.topology_check:
-        members: [meta1, meta2, meta3]
-        nodes: [db1, db2, db3]
-        live: false
+        variables: true
       register: checked
 
-    - name: Show the names of the data nodes
+    - name: Show the leader
       ansible.builtin.debug:
-        msg: "{{ item.server_addr }}:{{ item.grpc_port }}"
-      loop: "{{ checked.topology.nodes }}"
+        msg: "The leader of {{ checked.topology.cluster }} is {{ checked.leader }}."
 """
 
 RETURN = r"""
@@ -278,100 +181,30 @@ leader:
   description: Inventory host of that leader, or V(null).
   returned: when the variables could be evaluated
   type: str
-hung:
-  description:
-    - Inventory hosts of the hung members. End them (M(horaedb.cluster.meta_leader) with C(state=cured)) and repeat this task, because the state of the
-      cluster could not be read.
-  returned: when the variables could be evaluated
-  type: list
-  elements: str
-operation:
-  description: The operation that has the lock, for the later tasks of M(horaedb.cluster.operation). V(null) without O(acquired_lock).
-  returned: with O(live)
-  type: dict
 down:
   description: Inventory hosts with a daemon that doesn't answer, or in a planned downtime.
   returned: always
   type: list
   elements: str
-silent_nodes:
-  description: Inventory hosts whose data node doesn't answer.
-  returned: always
-  type: list
-  elements: str
-moving:
-  description: The daemons on the hosts of O(moved) that need more than a restart to adopt the inventory's values.
-  returned: when the running cluster was read
-  type: list
-  elements: dict
-  contains:
-    host:
-      description: Inventory host.
-      type: str
-    daemon:
-      description: V(horaemeta) or V(horaedb).
-      type: str
-    directories:
-      description: Directories that have to be moved, in the format of M(horaedb.cluster.data_move).
-      type: list
-      elements: dict
-away:
-  description: Hosts of RV(down) whose members aren't part of this run, while other members are. Don't wait for them.
-  returned: always
-  type: list
-  elements: str
-  version_added: 0.6.0
-former_owners:
-  description: Inventory hosts of running data nodes that have lost shards to other nodes. site.yml restarts them. Dynamic topology only.
-  returned: always
-  type: list
-  elements: str
-  version_added: 0.6.0
 lost:
-  description: Shards that HoraeMeta has forgotten and M(horaedb.cluster.shard_assignment) could restore.
+  description: Shards that HoraeMeta has forgotten and the playbook C(horaedb.cluster.repair) could restore.
   returned: always
   type: list
   elements: int
-start_over:
-  description:
-    - The data directories of each inventory host, if the inventory differs from a cluster that was never verified and has no tables.
-      That cluster has to be recreated.
-    - Otherwise empty.
-  returned: with O(live)
-  type: dict
-  version_added: 0.6.0
-access:
-  description:
-    - The work for the role C(horaedb.cluster.access). Needs O(states).
-    - C(firewall) is true if any host has or gets firewall rules, and C(may_open_ports) if they can open a firewall that is already active.
-    - C(selinux) and C(https) are lists of hosts. C(users_file) is true if the operator provides the file of users.
-  returned: with O(live)
-  type: dict
-  version_added: 0.6.0
-new_hosts:
-  description: Inventory hosts that lack a daemon which the inventory assigns to them. Needs O(states).
-  returned: with O(live)
-  type: list
-  elements: str
-  version_added: 0.6.0
-unseen:
-  description:
-    - Hosts whose disks must be checked before the topology can be validated, because no cluster is running and O(states) lacks them.
-    - With O(deploy) also the hosts of members that had an empty directory and answered a moment later, because an interrupted run may have started them.
-  returned: when the variables could be evaluated
-  type: list
-  elements: str
-remote:
-  description: Inventory hosts of the data nodes whose object store or WAL is not on their own disk.
-  returned: when nothing is refused
-  type: list
-  elements: str
-claim:
-  description: The ownership mark to write to the object store, see M(horaedb.cluster.storage_check). V(null) if it exists or can't be stored.
-  returned: with O(storage)
-  type: dict
 msg:
   description: The errors, one line each, or the variable and host that can't be evaluated.
   returned: failure
   type: str
+hung: {description: Internal. Hosts of hung members., returned: with RV(findings), type: list, elements: str}
+operation: {description: Internal. The operation of O(acquired_lock)., returned: with O(live), type: dict}
+silent_nodes: {description: Internal. Hosts whose data node doesn't answer., returned: always, type: list, elements: str}
+moving: {description: "Internal. C(host), C(daemon) and C(directories) of each move.", returned: when the running cluster was read, type: list, elements: dict}
+away: {description: Internal. Hosts of RV(down) whose members aren't part of this run., returned: always, type: list, elements: str}
+former_owners: {description: Internal. Data nodes that gave shards away and need a restart., returned: always, type: list, elements: str}
+start_over: {description: "Internal. The data directories by host, if the cluster has to be recreated.", returned: with O(live), type: dict}
+access: {description: Internal. The work for the role C(horaedb.cluster.access)., returned: with O(live), type: dict}
+new_hosts: {description: Internal. Hosts that lack one of their daemons., returned: with O(live), type: list, elements: str}
+unseen: {description: Internal. Hosts whose disks must be checked first., returned: with RV(findings), type: list, elements: str}
+remote: {description: Internal. Data nodes with remote storage., returned: when nothing is refused, type: list, elements: str}
+claim: {description: Internal. The owner mark to write to the object store., returned: with O(storage), type: dict}
 """
