@@ -20,7 +20,9 @@ options:
   python_version: {description: Python version of the site's controller. The default is this controller's., type: str}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 dest: {description: Path of the archive., returned: success, type: str}

@@ -27,7 +27,9 @@ options:
   batch_size: {description: Number of shards that are opened or moved at a time., type: int, default: 4294967295}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: "V(option), V(scheduling.refused) or V(call.*).", returned: failure, type: str}

@@ -19,7 +19,9 @@ options:
   journal: {description: "Number of recent operations to read. With 0, RV(operation), RV(snapshot) and RV(schedule) are V(null).", type: int, default: 0}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: V(option)., returned: failure, type: str}

@@ -23,7 +23,9 @@ options:
   show_secrets: {description: Return secrets in clear text., type: bool, default: false}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 variables: {description: "The inventory variables of this host, without default values.", returned: always, type: dict}

@@ -25,7 +25,9 @@ options:
   timeout: {description: Seconds for the test if O(state) isn't set., type: float, default: 10}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 tried: {description: Number of connections that were tested., returned: with O(state=connected), type: int}

@@ -17,7 +17,9 @@ author: the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment: [horaedb.cluster.daemon, horaedb.cluster.internal]
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: V(daemon.refused) or V(daemon.rolled_back)., returned: failure, type: str}

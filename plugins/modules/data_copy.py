@@ -26,7 +26,9 @@ options:
   same_disk: {description: "With O(state=held) and O(state=saved), allow an archive on the system disk or the data disk.", type: bool, default: false}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: V(copy.refused) or V(data.busy)., returned: failure, type: str}

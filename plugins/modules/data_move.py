@@ -32,7 +32,9 @@ options:
   root: {description: Install directory. Its lock prevents other runs from starting the daemon., type: path, required: true}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 left: {description: "The old directories, except those that contain one of O(paths).", returned: success, type: list, elements: str}

@@ -21,7 +21,9 @@ options:
   timeout: {description: "With O(state=voting), seconds to wait.", type: float, default: 90}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: "V(option), V(membership.refused) or V(call.*).", returned: failure, type: str}

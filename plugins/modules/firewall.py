@@ -36,7 +36,9 @@ options:
   open_ports: {description: Whether to open the ports in firewalld and ufw., type: bool, default: true}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 steps: {description: The changed files and the commands., returned: success, type: list, elements: str}

@@ -20,7 +20,9 @@ options:
   packages: {description: Whether to check that the packages which the roles install on this host are installed or available., type: bool, default: false}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 state: {description: "The fields of the class C(HostState), for M(horaedb.cluster.topology_check).", returned: when the command ran, type: dict}

@@ -23,7 +23,9 @@ options:
   metadata_age: {description: Age of the metadata in seconds. A process that opened shards earlier must be restarted., type: float}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: "V(option), V(tables.unknown) or V(call.*).", returned: failure, type: str}

@@ -26,7 +26,9 @@ options:
   etcdctl: {description: Name or path of C(etcdctl) or C(etcdutl)., type: str, default: etcdctl}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: V(option) or V(restore.unfit)., returned: failure, type: str}

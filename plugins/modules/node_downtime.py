@@ -21,7 +21,9 @@ options:
   by_hand: {description: Whether only an operator may end the downtime., type: bool, default: false}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: V(option) or V(call.*)., returned: failure, type: str}

@@ -29,7 +29,9 @@ options:
   take_over: {description: Ids of operations whose locks are taken over., type: list, elements: str, default: []}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 host: {description: The inventory host from which the lock was acquired., returned: success with O(state=begun), type: str}

@@ -16,7 +16,9 @@ author: the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment: [horaedb.cluster.internal]
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 refusal: {description: The findings that stop the run., returned: always, type: str}

@@ -25,7 +25,9 @@ options:
   progress: {description: The completed steps of an unfinished procedure., type: dict, default: {}}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 unfinished: {description: The options with which to resume the procedure., returned: if the procedure waits for a task on a member's host, type: dict}

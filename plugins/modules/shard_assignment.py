@@ -24,7 +24,9 @@ options:
   timeout: {description: Seconds for the repair. A shard with a long WAL takes minutes to open., type: float, default: 300.0}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: V(option) or V(repair.not_restored)., returned: failure, type: str}

@@ -20,7 +20,9 @@ options:
   paths: {description: Data directories of local WALs., type: list, elements: path}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 kind: {description: "V(option), V(disk.empty) or V(disk.unreadable).", returned: failure, type: str}

@@ -19,7 +19,9 @@ options:
   refuse: {description: "Print the text as an error, and fail.", type: bool, default: false}
 """
 
-EXAMPLES = "# Only supported modules have examples."
+EXAMPLES = r"""
+# Only supported modules have examples.
+"""
 
 RETURN = r"""
 msg: {description: The printed text., returned: success, type: str}
