@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """Build the two simulators: `build.py OUTDIR` writes OUTDIR/horaemeta-server and OUTDIR/horaedb-server.
-The same source always gives the same bytes, so that the checksum of a build is stable.
+The same source and Python always give the same bytes, so that the checksum of a build is stable.
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ import tempfile
 import zipfile
 from typing import Dict
 
+import tomllib
+
 HERE = pathlib.Path(__file__).resolve().parent
 DAEMONS = {"horaemeta-server": "horaemeta", "horaedb-server": "horaedb"}
 FLAVOURS = ("good", "crash", "mute", "badglibc")
@@ -21,7 +23,8 @@ EPOCH = (1980, 1, 1, 0, 0, 0)
 
 
 def sources(package: str, version: str, flavour: str) -> Dict[str, bytes]:
-    files = {}
+    # The oldest lab hosts have Python 3.9, which lacks tomllib.
+    files = {"tomllib/" + path.name: path.read_bytes() for path in pathlib.Path(tomllib.__file__).parent.glob("*.py")}
     for part in ("common", package):
         for path in (HERE / part).rglob("*.py"):
             files[path.relative_to(HERE).as_posix()] = path.read_bytes()

@@ -1,1 +1,1 @@
-"""Shared code of both simulators: TOML, HTTP, etcd's JSON gateway, logging."""
+"""Shared code of both simulators: HTTP, etcd's JSON gateway, logging."""

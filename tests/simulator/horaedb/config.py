@@ -7,7 +7,7 @@ import json
 import os
 from typing import Any, Dict, List, Mapping, Tuple
 
-from common import toml
+import tomllib
 
 from horaedb import rust
 from horaedb.defaults import ALL_FIELDS_REQUIRED, CLUSTER_DEPLOYMENT, DEFAULTS, OPTIONAL, STORE_HTTP, STORE_KEYS, WAL_KEYS
@@ -71,9 +71,9 @@ def load(path: str, environment: Mapping[str, str] = os.environ) -> Config:
         os_error = 'Os { code: %d, kind: NotFound, message: "%s" }' % (error.errno or 0, error.strerror)
         raise ConfigError("OpenFile { path: %s, source: %s, backtrace: Backtrace( ) }" % (quoted(path), os_error)) from error
     try:
-        file_values = toml.loads(text)
+        file_values = tomllib.loads(text)
         tree = _complete(file_values)
-    except (toml.TomlError, ConfigError) as error:
+    except (tomllib.TOMLDecodeError, ConfigError) as error:
         # The error contains the whole file, including secrets.
         inner = "TomlError { message: %s, original: Some(%s), keys: [], span: None }" % (quoted(str(error)), quoted(text))
         raise ConfigError("ParseToml { path: %s, source: Error { inner: %s }, backtrace: Backtrace( ) }" % (quoted(path), inner)) from error

@@ -8,7 +8,8 @@ import socket
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Tuple, Union
 from urllib.parse import urlsplit
 
-from common import log, toml
+import tomllib
+from common import log
 
 from horaemeta import golang
 
@@ -136,7 +137,7 @@ def _from_file(path: str) -> Dict[str, Any]:
         ) from error
     log.info("toml config value", "config/config.go:385", config=text)
     try:
-        tree = toml.loads(text)
+        tree = tomllib.loads(text)
     except ValueError as error:
         golang.log_failure("err", "config/config.go:389", "toml: %s" % error)
         raise ConfigError("%s: toml: %s" % (UNREADABLE % path, error)) from error
