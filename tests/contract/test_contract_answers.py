@@ -11,6 +11,8 @@ from stories.elections import elections, hung
 from stories.markers import uses_scenario
 from stories.starts import SECRET
 
+from lab.reports import ONLY_SIMULATORS
+
 TABLE_EXISTS_ERROR = (
     "Internal error, msg:Failed to execute interpreter, err:Failed to execute create table, err:Failed to create table by table manipulator, "
     'err:Failed to create table, msg:failed to create table by meta client, req:CreateTableRequest { schema_name: "public", name: "kept", '
@@ -261,7 +263,7 @@ def test_a_dead_leader_is_replaced_as_soon_as_its_key_is_deleted(results: Any) -
 
 def skip_unless_simulated(results: Any) -> None:
     if not results["simulated"]:
-        pytest.skip("only the simulator hangs on request")
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
 
 
 @uses_scenario(hung)

@@ -61,8 +61,9 @@ def test_run_as_returns_the_exit_status_and_both_streams(tmp_path: pathlib.Path)
     assert run_version(write_program(tmp_path, '#!/bin/sh\necho "$1"; echo problem >&2; exit 4\n')) == CommandResult(4, "--version\n", "problem\n")
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can change the user")
 def test_a_program_runs_as_the_service_user_with_python_3_8(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert os.geteuid() == 0, "only root can change the user: run this test as root"
+
     class Popen(subprocess.Popen):
         def __init__(self, argv: Any, **options: Any) -> None:
             assert not {"user", "group", "extra_groups", "umask"} & set(options), "Python 3.8 doesn't have these arguments"
