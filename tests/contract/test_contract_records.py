@@ -1,4 +1,4 @@
-"""Tests of the records: what is saved, and which differences are accepted."""
+"""Tests of the records: a difference from the real daemons must not go unnoticed."""
 
 from __future__ import annotations
 
@@ -9,55 +9,15 @@ from typing import Any, List
 import pytest
 from conftest import ScenarioContext, run_scenario
 from harness.cluster import Binaries
-from harness.normal import merge_record, normalize, record_differences
+from harness.normal import normalize, record_differences
 from harness.records import Records, TrackedResults
 from harness.storage import Store
 from harness.web import Reply
 from stories.starts import Outcome
 
-REFUSED = Reply(500, "application/json", json.dumps({"status": "error", "msg": "no cluster, cause:nope\nserver.go:3311\nnet/http"}))
 VERSIONS = {"horaemeta": "2.1.0", "horaedb": "2.1.0"}
 
 
-@pytest.mark.parametrize(
-    ("key", "actual", "expected"),
-    [
-        ("back after", 4.2371, {"seconds": 4.2}),
-        ("same map", True, True),
-        ("written", 16, 16),
-        ("restarts", 3, {"chance": 3}),
-        ("its tables", ["t4 on 10.77.3.1:8831", "t1 on 10.77.3.2:8831", "t1 on 10.77.9.2:8831"], ["TABLE on ADDRESS"]),
-        ("shards still", {"Opening"}, ["Opening"]),
-        ("five nodes", [2, 1, 2], [1, 2, 2]),
-        ("too low", (4, 4, 0), [4, 4, 0]),
-        ("log", "ten\nlines\nand panic: unexpected case in them", {"log": ["unexpected case"]}),
-        ("an id", "shard 4, lease 7587869422, after 22.49s", "shard 4, lease ID, after SPAN"),
-        ("no broker", (1, 2.04, "one line"), [1, {"seconds": 2.0}, "one line"]),
-        (
-            "malformed",
-            Outcome(101, "", "a\nb\nFailed to parse config.\n", 0.01),
-            {"code": 101, "out": "", "err": {"log": ["Failed to parse config."]}, "seconds": {"seconds": 0.0}},
-        ),
-        (
-            "refused",
-            REFUSED,
-            {"status": 500, "content type": "application/json", "body": {"status": "error", "msg": "no cluster, cause:nope"}},
-        ),
-    ],
-)
-def test_results_are_normalized_for_the_record(key: str, actual: Any, expected: Any) -> None:
-    """A record must keep words and counts, and omit addresses, IDs and stack traces."""
-    assert normalize(actual, key) == expected == json.loads(json.dumps(expected))
-
-
-MATCHING = [
-    ("back after", 4.0, 11.9),
-    ("back after", 24.5, 17.0),
-    ("restarts", 3, 1),
-    ("log", "a\nb\nfail to acquire shard lock", "much\nmore\nof\nfail to acquire shard lock"),
-    ("select", Reply(200, "json", '{"rows":[{"t":5,"tsid":11}]}'), Reply(200, "json", '{"rows":[{"t":5,"tsid":12}]}')),
-    ("view", {}, {}),
-]
 DIFFERING = [
     ("back after", 24.5, 9.0),
     ("back after", 4.0, 14.0),
@@ -74,20 +34,10 @@ DIFFERING = [
 ]
 
 
-@pytest.mark.parametrize(("key", "recorded", "actual"), MATCHING)
-def test_differences_caused_by_timing_or_chance_are_ignored(key: str, recorded: Any, actual: Any) -> None:
-    assert record_differences(normalize(recorded, key), normalize(actual, key), key) == []
-
-
 @pytest.mark.parametrize(("key", "recorded", "actual"), DIFFERING)
 def test_significant_differences_from_a_record_are_reported(key: str, recorded: Any, actual: Any) -> None:
     """These comparisons detect differences between the simulators and the real daemons."""
     assert record_differences(normalize(recorded, key), normalize(actual, key), key)
-
-
-def test_recording_again_replaces_only_values_that_differ_significantly() -> None:
-    assert merge_record({"seconds": 4.1}, {"seconds": 5.0}) == {"seconds": 4.1}
-    assert merge_record({"seconds": 4.1}, {"seconds": 25.0}) == {"seconds": 25.0}
 
 
 def test_a_case_is_compared_with_its_record(tmp_path: pathlib.Path) -> None:

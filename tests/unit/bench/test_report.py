@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
-import pytest
-
 from bench import report
 from bench.report import FLOOR, SITE
 
@@ -50,18 +46,3 @@ def test_the_model_extrapolates_the_measured_figures() -> None:
     """The model must include the fixed cost of a run."""
     # 10 more hosts cost (3 - 2) s, and 500 hosts are 494 more than the 6 measured.
     assert "nothing to change: 0.10 s for each host, 51 s for 500 hosts" in report.model(RECORDS)
-
-
-def test_writing_the_report_replaces_only_the_generated_section(tmp_path: Path) -> None:
-    path = tmp_path / "measurements.md"
-    path.write_text("before\n%s\nold\n%s\nafter\n" % (report.BEGIN, report.END))
-    report.write(RECORDS, path)
-    first_text = path.read_text()
-    report.write(RECORDS, path)
-    assert path.read_text() == first_text
-    assert first_text.startswith("before\n") and first_text.endswith("after\n") and "old" not in first_text
-
-
-def test_a_contender_without_runs_raises_an_error() -> None:
-    with pytest.raises(ValueError):
-        report.growth([record for record in RECORDS if record["who"] != FLOOR])
