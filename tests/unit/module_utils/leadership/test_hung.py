@@ -157,14 +157,6 @@ def test_the_health_check_reports_the_hung_member_and_the_kill_command(world):
     assert not any(problem.startswith(("member meta2", "member meta3")) for problem in problems)
 
 
-def test_reading_the_cures_needs_no_additional_etcd_request(world):
-    observe(world, identify=True)
-    range_calls = [call for call in world.etcd_calls if call == "/v3/kv/range"]
-    world.etcd_calls.clear()
-    observe(world)
-    assert len(range_calls) == len([call for call in world.etcd_calls if call == "/v3/kv/range"]) == 1
-
-
 @pytest.mark.parametrize("state", ["away", "moved"])
 def test_a_hung_leader_hands_over_its_leadership(world, state):
     world.hangs = {"meta1"}

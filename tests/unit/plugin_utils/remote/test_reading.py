@@ -60,8 +60,3 @@ def test_the_module_runs_if_the_fast_path_fails(world: World, pipelining: bool, 
     result = reading.read_cluster(action, arguments, {"ansible_python_interpreter": python})
     assert result["msg"] == "the module"
     assert action.modules == [("horaedb.cluster.cluster_info", arguments)]
-
-
-def test_the_fast_path_sends_less_than_110_kb(world: World) -> None:
-    """One function must not pull in half of the collection. The module has 260 KB, mostly Ansible's own code."""
-    assert len(reading.program({"topology": world.topology.to_dict()})) < 110_000

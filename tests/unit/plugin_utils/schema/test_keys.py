@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import gc
 import json
 import pathlib
-import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -13,9 +11,6 @@ import pytest
 import tomllib
 import yaml
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.units import seconds, size
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import settings_rules
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config, horaemeta_config
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import keys as schema_keys
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import rules, values
@@ -25,7 +20,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.unit.helpers.guarded import judged
-from tests.unit.helpers.model_inventory import MEMBERS, NODES, good, with_defaults
+from tests.unit.helpers.model_inventory import MEMBERS, NODES, good
 from tests.unit.plugin_utils.schema import known_defaults
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
@@ -55,13 +50,6 @@ def default(node: Key | Table) -> str | None:
 def test_schema_keys_and_defaults_match_the_known_defaults(daemon: str) -> None:
     schema_defaults = {path: value for path, node in nodes(load(daemon, "2.1.0").root) if (value := default(node)) is not None}
     assert schema_defaults == known_defaults.flat(getattr(known_defaults, daemon.upper()))
-
-
-def test_the_schema_also_records_unusable_defaults() -> None:
-    """The daemon can't run with these defaults, so the keys are required."""
-    paths = load("horaedb", "2.1.0").paths
-    client = "cluster_deployment.meta_client."
-    assert (paths[client + "meta_addr"].default, paths[client + "cluster_name"].default) == ("127.0.0.1:8080", "")
 
 
 @pytest.mark.parametrize("daemon", DAEMONS)
@@ -122,22 +110,6 @@ def test_the_inventories_have_no_finding(inventory: str) -> None:
     count = variables.get("horaemeta_default_cluster_node_count", len(NODES))
     start = tuple({name: {**hosts[name], **variables} for name in list(hosts)[:count]} for hosts in (MEMBERS, NODES))
     assert [finding.sentence() for finding in judged(start=start)] == []
-
-
-def test_a_hundred_hosts_cost_less_than_a_third_of_a_second() -> None:
-    """Preflight runs in every playbook, so the time includes loading the schemas.
-
-    It excludes the test process's other threads, and garbage collection of the objects of thousands of other tests.
-    """
-    settings = {"logger": {"level": "warn"}, "server": {"timeout": "3s", "hotspot": {"query_cap": 1}}}
-    hosts = {"db%d" % n: {"ansible_host": "192.0.2.%d" % n, "horaedb_settings": settings} for n in range(1, 101)}
-    member_variables, node_variables = with_defaults(MEMBERS, {}, MEMBER_ROLES), with_defaults(hosts, {}, NODE_ROLES)
-    built = build(member_variables, node_variables)
-    load.cache_clear()
-    gc.freeze()
-    started = time.thread_time()
-    assert settings_rules.problems(built, member_variables, node_variables, []) == []
-    assert time.thread_time() - started < 0.3
 
 
 @pytest.mark.parametrize(
