@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import pathlib
 import shutil
 from collections.abc import Iterable, Iterator
@@ -21,6 +22,11 @@ ORDER = {
 LAYERS = {"%s.%s" % (side, name): (side, height) for side, entries in ORDER.items() for height, names in enumerate(entries) for name in names.split()}
 
 
+@functools.cache
+def import_statements(text: str) -> list[ast.Import | ast.ImportFrom]:
+    return [node for node in ast.walk(ast.parse(text)) if isinstance(node, (ast.Import, ast.ImportFrom))]
+
+
 class Source:
     """The Python files in a `plugins` folder by dotted name, and the imports between them."""
 
@@ -30,10 +36,10 @@ class Source:
 
     def _imported(self, name: str) -> Iterator[str]:
         """Yield the plugin files that a file imports, including imports inside functions."""
-        for node in ast.walk(ast.parse(self.files[name].read_text(encoding="utf-8"))):
+        for node in import_statements(self.files[name].read_text(encoding="utf-8")):
             if isinstance(node, ast.Import):
                 yield from (alias.name[len(BASE) + 1 :] for alias in node.names if alias.name.startswith(BASE + "."))
-            elif isinstance(node, ast.ImportFrom):
+            else:
                 above = [BASE, *name.split(".")[: -node.level]] if node.level else []
                 absolute = ".".join([*above, *([node.module] if node.module else [])])
                 if absolute.startswith(BASE + "."):
@@ -45,7 +51,8 @@ class Source:
 
     def between_packages(self) -> set[tuple[str, str]]:
         pairs = {(package(name), package(imported)) for name, others in self.imports.items() for imported in others}
-        return {(importer, imported) for importer, imported in pairs if importer != imported and importer in self.packages()}
+        packages = self.packages()
+        return {(importer, imported) for importer, imported in pairs if importer != imported and importer in packages}
 
     def reached(self, names: Iterable[str]) -> set[str]:
         """Return these files, and everything that they import directly or indirectly."""

@@ -121,7 +121,7 @@ def test_the_lock_of_a_dead_controller_expires(lock: OperationLock, cluster: Top
     assert entries_by_id(cluster)[ANN.id].result == journal.INTERRUPTED
 
 
-def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock) -> None:
+def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock, cluster: Topology) -> None:
     """A long rolling restart must not lose its lock halfway, and a reboot needs a longer lease."""
     lock.acquire_lock(ANN, has_leader=True, ttl=MIN_TTL)
     began = time.monotonic()
@@ -129,7 +129,8 @@ def test_a_step_renews_the_lock_and_can_extend_its_ttl(lock: OperationLock) -> N
         lock.renew_lock(ANN, "restart meta1", ttl=MIN_TTL)
         time.sleep(0.3)
     lock.renew_lock(ANN, "reboot db1", ttl=60)
-    time.sleep(2 * MIN_TTL)
+    store = Etcd(cluster.members[1].etcd, Client(5))
+    assert store.time_to_live(store.get(operation_lock.key(cluster.cluster)).lease)[1] == 60
     with pytest.raises(operation_lock.Held):
         lock.acquire_lock(BOB, has_leader=True)
 

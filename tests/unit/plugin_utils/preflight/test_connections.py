@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import pathlib
 import random
+import re
 import socket
 import subprocess
 import sys
@@ -100,8 +101,11 @@ def test_a_new_listener_replaces_the_previous_one(topology: Topology) -> None:
     assert wait_until_free([node.grpc_port, node.http_port])
 
 
-def test_ports_are_free_soon_after_a_failed_test(topology: Topology) -> None:
+def test_ports_are_free_soon_after_a_failed_test(topology: Topology, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A blocked host never connects, but the next command needs the daemons' ports."""
+    # The command contains the probe's source, so only a changed copy can shorten the wait.
+    (tmp_path / "connection_probe.py").write_text(re.sub("(?m)^IDLE = .*", "IDLE = 1.0", pathlib.Path(connection_probe.__file__).read_text()))
+    monkeypatch.setattr(connections, "__file__", str(tmp_path / "connections.py"))
     [node] = topology.nodes
     ports = [node.grpc_port, node.http_port]
     run_command(connections.listen_command(sys.executable, topology, node.host, ["meta1", "blocked"]))

@@ -14,6 +14,8 @@ from tests.unit.plugin_utils.preflight import host_cases, live_cases, static_cas
 
 ROOT = pathlib.Path(__file__).parents[4]
 IDS = [rule.id for rule in registry.RULES]
+# A whole id, in any quotes: `store.key` is not found in `store.key_id` or `store.key()`.
+WHOLE_ID = re.compile(r"(?<![\w./%-])[a-z]+(?:[.-][a-z]+)+(?![\w(-]|\.\w)")
 
 
 def defined_rule_ids(source: str) -> Iterator[str]:
@@ -24,11 +26,6 @@ def defined_rule_ids(source: str) -> Iterator[str]:
             yield str(node.args[0].value)
 
 
-def has_rule_id(text: str, rule_id: str) -> bool:
-    """Return whether the text contains the whole id, in any quotes. `store.key` doesn't match `store.key_id` or `store.key()`."""
-    return rule_id in text and re.search(r"(?<![\w./%%-])%s(?![\w(-]|\.\w)" % re.escape(rule_id), text) is not None
-
-
 def read_files(*paths: str) -> dict[str, str]:
     files = [path for place in paths for path in ([ROOT / place] if (ROOT / place).is_file() else sorted((ROOT / place).rglob("*")))]
     return {str(path.relative_to(ROOT)): path.read_text(encoding="utf-8") for path in files if path.suffix in (".py", ".yml", ".md", ".j2")}
@@ -37,7 +34,7 @@ def read_files(*paths: str) -> dict[str, str]:
 def test_every_rule_is_in_the_registry_once() -> None:
     """Detects a rule in a file that the registry doesn't import, and two rules with the same id."""
     sources = {name: text for name, text in read_files("plugins").items() if name.endswith(".py") and not name.endswith("model/finding.py")}
-    assert sorted(rule_id for text in sources.values() for rule_id in defined_rule_ids(text)) == sorted(IDS)
+    assert sorted(rule_id for text in sources.values() if "rule(" in text for rule_id in defined_rule_ids(text)) == sorted(IDS)
 
 
 def test_every_rule_is_documented_once_with_its_severity() -> None:
@@ -52,7 +49,7 @@ def test_every_rule_is_documented_once_with_its_severity() -> None:
 
 def test_every_rule_has_a_test() -> None:
     test_sources = "".join(text for name, text in read_files("tests/unit", "molecule/guards").items())
-    assert [rule_id for rule_id in IDS if not has_rule_id(test_sources, rule_id)] == []
+    assert set(IDS) - set(WHOLE_ID.findall(test_sources)) == set()
 
 
 def test_host_model_and_live_rules_each_have_a_dedicated_case() -> None:

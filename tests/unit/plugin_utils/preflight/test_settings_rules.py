@@ -25,19 +25,15 @@ def test_each_wrong_setting_is_found(group: str, variables: dict[str, Any], expe
     assert "canary" not in str(findings) and "12345678" not in str(findings)
 
 
-def test_every_settings_rule_is_triggered_with_its_declared_severity() -> None:
+def test_the_cases_cover_every_rule_with_its_severity_and_every_wrong_key() -> None:
     findings = [finding for case in CASES for finding in of(case[1], case[2])]
     severities = {rule.id: rule.severity for rule in registry.SETTINGS}
     assert {finding.rule for finding in findings} >= set(severities)
     assert {finding.rule for finding in findings if finding.severity == WARNING} == {name for name, severity in severities.items() if severity == WARNING}
     assert {finding.severity for finding in findings} == {WARNING, ERROR}
-
-
-@pytest.mark.parametrize("daemon", ["horaedb", "horaemeta"])
-def test_every_wrong_key_in_the_schema_has_a_test_case(daemon: str) -> None:
-    messages = " ".join(finding.what for case in CASES for finding in of(case[1], case[2]))
-    schema = load(daemon, "2.1.0")
-    assert [key for key, entry in {**schema.wrong, **schema.wrong_environment}.items() if entry["text"] not in messages] == []
+    messages = " ".join(finding.what for finding in findings)
+    for schema in (load("horaedb", "2.1.0"), load("horaemeta", "2.1.0")):
+        assert [key for key, entry in {**schema.wrong, **schema.wrong_environment}.items() if entry["text"] not in messages] == []
 
 
 @pytest.mark.parametrize(

@@ -34,6 +34,8 @@ def allow_unknown_fields(schema: Any) -> Any:
 
 # The contract with consumers: docs/status.schema.json as it was when `schema` became 1. Don't change this copy while `schema` is 1.
 SCHEMA_1 = allow_unknown_fields(json.loads(pathlib.Path(__file__).with_name("schema_1.json").read_text(encoding="utf-8")))
+# jsonschema.validate() would check the schemas themselves at each call.
+VALIDATORS = [jsonschema.validators.validator_for(schema)(schema) for schema in (SCHEMA, SCHEMA_1)]
 NOW = datetime(2026, 12, 18, 12, 0, tzinfo=timezone.utc)
 ANN = Operation(id="0123456789ab", what="restart.yml", who="ann", controller="laptop", since="2026-12-18T11:59:00Z")
 SNAPSHOT = {"at": "2026-12-18T10:00:00Z", "host": "meta2", "size": 20512}
@@ -81,8 +83,8 @@ def status(
     """Build the status document, and check that it matches the schemas and that its tables fit 100 columns."""
     info = {"observation": json.loads(json.dumps(observe(world.topology, 1, identify=True).to_dict())), "snapshot": SNAPSHOT, **info_fields}
     report = document.document(world.topology, info, dict.fromkeys(world.topology.hosts, HEALTHY_HOST) if host_statuses is None else host_statuses, NOW, drift)
-    for schema in (SCHEMA, SCHEMA_1):
-        jsonschema.validate(json.loads(json.dumps(report)), schema)
+    for validator in VALIDATORS:
+        validator.validate(json.loads(json.dumps(report)))
     rows = [line for line in table.lines(report, NOW) if line.startswith(("leader ", "member ", "node "))]
     assert len(rows) == len(world.topology.members) + len(world.topology.nodes)
     # Ansible puts 8 characters before each row.
@@ -103,6 +105,7 @@ def test_the_document_stays_compatible_with_schema_1(world: World) -> None:
     """While `schema` is unchanged, fields may be added but must not be removed or change their type."""
     report = status(world)
     assert report["schema"] == document.SCHEMA == 1
+    VALIDATORS[0].check_schema(SCHEMA)
     jsonschema.validate({**report, "new": 1, "members": [{**member, "new": 1} for member in report["members"]]}, SCHEMA_1)
     for broken in ({name: value for name, value in report.items() if name != "leader"}, {**report, "shard_total": "8"}):
         with pytest.raises(jsonschema.ValidationError):
