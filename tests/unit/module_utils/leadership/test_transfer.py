@@ -12,6 +12,7 @@ from tests.unit.helpers.clock import Clock
 
 ELECTION_ERROR = (500, {"status": "error", "error": "(#500)move leader", "msg": "etcdserver: leader changed"})
 FALSE_SUCCESS = (200, {"status": "success", "data": "ok"})
+FOREIGN = [{"ID": "77", "name": "a"}, {"ID": "78", "name": "b"}]
 FAULTS = {
     "down": lambda member: member.stop(),
     "unhealthy": lambda member: setattr(member, "healthy", False),
@@ -113,33 +114,26 @@ def test_a_stop_that_would_cost_the_quorum_is_refused(world, leader):
     assert world.moves == []
 
 
+@pytest.mark.parametrize(
+    ("members", "change", "message"),
+    [
+        pytest.param(3, lambda world: FAULTS["learner"](world.members["meta3"]), "would leave 1 healthy voting members of 2", id="a learner"),
+        pytest.param(3, lambda world: world.foreign_members.extend(FOREIGN), "2 healthy voting members of 5, and the quorum is 3", id="not in the inventory"),
+        pytest.param(2, lambda world: FAULTS["unhealthy"](world.members["meta1"]), "get meta1 healthy first", id="the only healthy member of two"),
+    ],
+)
 @pytest.mark.usefixtures("no_settling_time")
-def test_a_learner_does_not_count_for_the_quorum(world):
-    """With two voters and a learner, three members are healthy, but the quorum needs both voters."""
-    world.members["meta3"].learner = True
-    with pytest.raises(TransferRefused, match=r"would leave 1 healthy voting members of 2"):
-        execute(world, "away", "meta1")
-
-
-@pytest.mark.usefixtures("no_settling_time")
-def test_a_member_outside_the_inventory_counts_for_the_quorum(world):
-    world.foreign_members = [{"ID": "77", "name": "a"}, {"ID": "78", "name": "b"}]
-    with pytest.raises(TransferRefused, match=r"would leave 2 healthy voting members of 5, and the quorum is 3"):
-        execute(world, "away", "meta1")
+def test_the_quorum_counts_the_voters_in_etcd(make_world, members, change, message):
+    world = make_world(members=members)
+    change(world)
+    with pytest.raises(TransferRefused, match=message):
+        execute(world, "away", "meta2")
 
 
 @pytest.mark.usefixtures("no_settling_time")
 def test_either_of_two_members_may_be_stopped_while_both_are_healthy(make_world):
     """Otherwise a cluster with two members could never be changed."""
     assert execute(make_world(members=2), "away", "meta1").after == "meta2"
-
-
-@pytest.mark.usefixtures("no_settling_time")
-def test_the_only_healthy_member_of_two_may_not_be_stopped(make_world):
-    world = make_world(members=2)
-    world.members["meta1"].healthy = False
-    with pytest.raises(TransferRefused, match="get meta1 healthy first"):
-        execute(world, "away", "meta2")
 
 
 @pytest.mark.usefixtures("no_settling_time")

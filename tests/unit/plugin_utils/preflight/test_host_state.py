@@ -79,10 +79,13 @@ def test_the_shell_script_detects_a_missing_python(tmp_path: pathlib.Path) -> No
     assert [finding.rule for finding in problems(host_state, PYTHON) if finding.rule == "host.python"] == ["host.python"]
 
 
-def test_data_is_detected_in_any_of_the_directories(tmp_path: pathlib.Path) -> None:
-    write(tmp_path / "second dir" / "store" / "1" / "2.sst", "rows")
-    host_state = inspect_host([tmp_path / "none"], [tmp_path / "none", tmp_path / "second dir"])
-    assert (host_state.member_holds, host_state.node_holds) == (False, True)
+@pytest.mark.parametrize(
+    ("file", "holds"), [("etcd/member/snap/db", (True, False)), ("second dir/store/1/2.sst", (False, True)), ("cache/wal/segment", (False, True))]
+)
+def test_data_counts_for_the_daemon_whose_directory_has_it(tmp_path: pathlib.Path, file: str, holds: tuple[bool, bool]) -> None:
+    write(tmp_path / file, "data")
+    host_state = inspect_host([tmp_path / "etcd"], [tmp_path / name for name in ("none", "second dir", "cache")])
+    assert (host_state.member_holds, host_state.node_holds) == holds
 
 
 def test_data_behind_a_symlink_is_detected(tmp_path: pathlib.Path) -> None:
@@ -120,12 +123,6 @@ def test_the_script_reports_links_and_missing_targets(tmp_path: pathlib.Path) ->
     assert links == {folders[0]: (True, str(tmp_path / "a disk")), folders[1]: (False, str(tmp_path / "unmounted/data"))}
 
 
-def test_member_data_does_not_count_as_data_node_data(tmp_path: pathlib.Path) -> None:
-    write(tmp_path / "etcd" / "member" / "snap" / "db", "metadata")
-    host_state = inspect_host([tmp_path / "etcd"], [])
-    assert (host_state.member_holds, host_state.node_holds) == (True, False)
-
-
 RECORD = assignment.key("defaultCluster")
 TABLE = "/horaedb/v1/cluster/%020d/schema/%020d/table/%020d"
 
@@ -160,11 +157,6 @@ def test_caches_traces_replaced_data_and_empty_files_are_not_data(tmp_path: path
         write(tmp_path / name, "not data")
     write(tmp_path / "wal" / "empty", "")
     assert not inspect_host([], [tmp_path]).node_holds
-
-
-def test_a_data_directory_may_be_called_cache(tmp_path: pathlib.Path) -> None:
-    write(tmp_path / "cache" / "wal" / "segment", "rows")
-    assert inspect_host([], [tmp_path / "cache"]).node_holds
 
 
 def test_a_path_is_never_executed_as_a_command(tmp_path: pathlib.Path) -> None:
