@@ -101,6 +101,8 @@ def _missing_packages(purpose: str, parts: Collection[str], distro: str) -> dict
             missing["procps"] = "the tests find Ansible's child processes with ps"
     if TOOL in parts and shutil.which("ip") is None:
         missing["iproute2"] = "the contract tests make a network of their own"
+    if TOOL in parts and purpose == "test" and shutil.which("zstd") is None:
+        missing["zstd"] = "the unit tests compress copies of data with it"
     if BROWSER in parts and shutil.which("chromium") is None:
         missing["chromium"] = "tests the page that report.yml writes"
     if REGISTRY in parts and shutil.which("skopeo") is None:

@@ -35,6 +35,7 @@ RECORDS = pytest.StashKey[Records]()
 # scenario are useless, so it is repeated, with at most this number of attempts, and listed in the summary. Simulators hang only on request.
 MAX_ATTEMPTS = 3
 RETRIES = pytest.StashKey[List[str]]()
+Runs = Dict[Scenario, Future[Any]]
 
 
 class ScenarioContext:
@@ -129,22 +130,9 @@ def run_scenario(scenario: Scenario, root: pathlib.Path, binaries: Binaries, sto
     raise AssertionError("unreachable: the last attempt returns or raises")
 
 
-class ScenarioRunner:
-    """Runs each scenario once, and again if one of its tests is repeated: by then nearly all other scenarios have ended, and the machine is less busy."""
-
-    def __init__(self, submit: Callable[[Scenario], Future[Any]]) -> None:
-        self._submit = submit
-        self._runs: Dict[Scenario, List[Future[Any]]] = {}
-
-    def run_of(self, scenario: Scenario, run_number: int = 1) -> Future[Any]:
-        runs = self._runs.setdefault(scenario, [])
-        while len(runs) < run_number:
-            runs.append(self._submit(scenario))
-        return runs[run_number - 1]
-
-
 @pytest.fixture(scope="session")
-def scenario_runner(request: pytest.FixtureRequest, binaries: Binaries, store: Store, tmp_path_factory: pytest.TempPathFactory) -> Iterator[ScenarioRunner]:
+def scenario_runs(request: pytest.FixtureRequest, binaries: Binaries, store: Store, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Runs]:
+    """Start each scenario that a selected test needs, the longest first."""
     needed_scenarios: Dict[Scenario, None] = {}
     for item in request.session.items:
         for marker in item.iter_markers("scenario"):
@@ -155,23 +143,19 @@ def scenario_runner(request: pytest.FixtureRequest, binaries: Binaries, store: S
         def submit(scenario: Scenario) -> Future[Any]:
             return pool.submit(run_scenario, scenario, tmp_path_factory.mktemp(scenario.__name__), binaries, store, request.config.stash[RETRIES])
 
-        runner = ScenarioRunner(submit)
-        for scenario in sorted(needed_scenarios, key=lambda scenario: -getattr(scenario, "seconds", 0)):
-            runner.run_of(scenario)
-        yield runner
+        runs = {scenario: submit(scenario) for scenario in sorted(needed_scenarios, key=lambda scenario: -getattr(scenario, "seconds", 0))}
+        yield runs
     if os.environ.get(RECORD_VARIABLE):
-        runs = {scenario.__name__: runner.run_of(scenario) for scenario in needed_scenarios}
-        successful = {name: run.result() for name, run in runs.items() if run.exception() is None}
+        successful = {scenario.__name__: run.result() for scenario, run in runs.items() if run.exception() is None}
         for name, scenario_results in successful.items():
             request.config.stash[RECORDS].write(name, scenario_results, daemon_versions(binaries), datetime.date.today().isoformat())
 
 
 @pytest.fixture
-def results(request: pytest.FixtureRequest, scenario_runner: ScenarioRunner, binaries: Binaries) -> Any:
+def results(request: pytest.FixtureRequest, scenario_runs: Runs, binaries: Binaries) -> Any:
     """The results of the scenario in the test's marker. If the scenario failed, each of its tests fails."""
     scenario = scenario_of(request.node)
-    # Set by pytest-rerunfailures, which may not be installed.
-    run = scenario_runner.run_of(scenario, getattr(request.node, "execution_count", 1))
+    run = scenario_runs[scenario]
     failure = run.exception()
     if failure is not None:
         frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if "/contract/" in frame.filename]

@@ -34,8 +34,7 @@ def restore(archive: str, *paths: pathlib.Path) -> str:
     return data_copy.restore(archive, [str(path) for path in paths], getpass.getuser(), "2026")
 
 
-# gzip is on every Debian, zstd on most.
-@pytest.mark.parametrize("compressor", [name for name in ("zstd", "gzip") if shutil.which(name)])
+@pytest.mark.parametrize("compressor", ["zstd", "gzip"])
 def test_a_lost_directory_is_restored_from_its_archive(
     data_dir: pathlib.Path, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, compressor: str
 ) -> None:
