@@ -19,8 +19,8 @@ MOLECULE = ROOT / "molecule"
 SETS = {
     "quick": ("lint", "unit:python", "molecule:standalone"),
     "ci": (
-        *("contract", "sanity", "build", "browser"),
-        *("molecule:releases", "molecule:reuse", "molecule:airgap", "molecule:scale", "unit:ansible", "molecule:core"),
+        *("molecule:reuse", "sanity", "build", "browser", "molecule:releases", "molecule:scale", "molecule:airgap"),
+        *("unit:ansible", "contract", "molecule:core"),
     ),
 }
 # Scenarios without tight time limits. The others measure outages, and run alone.
@@ -106,7 +106,7 @@ def every_pack() -> list[Pack]:
         Pack("lint", _lint, has_reports=False),
         _pytest("unit:python", without_ansible, ("tests/unit", "tests/simulator"), (TOOL, KAFKA)),
         _pytest("unit:ansible", PARALLEL_PYTEST, WITH_ANSIBLE, (TOOL, KAFKA), alone=True),
-        _pytest("contract", (*rootless, *PYTEST), ("tests/contract",), contract_needs, uses_daemons=True),
+        _pytest("contract", (*rootless, *PYTEST), ("tests/contract",), contract_needs, uses_daemons=True, alone=True),
         Pack("sanity", sanity.check),
         Pack("build", artifact.check, has_reports=False),
         Pack("other-cores", _check_other_cores),
