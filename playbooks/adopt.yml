@@ -7,10 +7,11 @@
 
 - name: Read the configuration of HoraeMeta
   hosts: horaemeta
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Read the file, the unit and the environment
       horaedb.cluster.config_adopt:
@@ -26,10 +27,7 @@
 
 - name: Read the configuration of HoraeDB
   hosts: horaedb
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: *connection
   tasks:
     - name: Read the file, the unit and the environment
       horaedb.cluster.config_adopt:

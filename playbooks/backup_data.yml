@@ -24,11 +24,23 @@
   ansible.builtin.import_playbook: steps/maintenance.yml
   vars: {maintenance_data: save}
 
-- ansible.builtin.import_playbook: steps/one_at_a_time.yml
-  vars:
-    __step: {name: Write and verify the archives, groups: [horaedb], role: horaedb, tasks: write_copy, hooks: false}
-    maintenance_data: save
-  when: not ansible_check_mode
+- name: Write and verify the archives
+  hosts: horaedb
+  gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  serial: 1
+  vars: {maintenance_data: save}
+  tasks:
+    - name: Write one archive
+      when: not ansible_check_mode
+      block:
+        - name: Archive this data node
+          ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: write_copy}
+      rescue:
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

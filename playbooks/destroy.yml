@@ -5,26 +5,65 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_only_stops: true, preflight_start_over: true}
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Confirm the removal of the cluster, groups: [horaemeta, horaedb], role: operation, tasks: confirm_removal, only_checks: true}
+- name: Confirm the removal of the cluster
+  hosts: horaemeta:horaedb
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  any_errors_fatal: true
+  vars: {__operation_last_message: The run was refused for the reason above.}
+  tasks:
+    - name: Check the request
+      block:
+        - name: Require the cluster's name as confirmation
+          ansible.builtin.fail:
+            msg: >-
+              This removes the cluster {{ preflight_result.topology.cluster }} from {{ ansible_play_hosts_all | join(', ') }}. To confirm, add
+              -e horaedb_cluster_destroy={{ preflight_result.topology.cluster }}. No host has been touched.
+          when: horaedb_cluster_destroy | default('') != preflight_result.topology.cluster
+          run_once: true
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Remove the data nodes, groups: [horaedb], role: horaedb, tasks: remove}
+        - name: Refuse a part of the cluster
+          ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: assert_whole_run}
+      rescue: &release_lock
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Remove the proxies, groups: [horaedb], role: meta_proxy, tasks: remove}
+- name: Remove the data nodes
+  hosts: horaedb
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Remove the data node
+      block:
+        - name: Remove HoraeDB
+          ansible.builtin.import_role: {name: horaedb.cluster.horaedb, tasks_from: remove}
+        - name: Remove the proxy
+          ansible.builtin.import_role: {name: horaedb.cluster.meta_proxy, tasks_from: remove}
+      rescue: *release_lock
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Remove the shard keepers, groups: [horaemeta], role: shard_keeper, tasks: remove}
+- name: Remove the members
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Remove the member
+      block:
+        - name: Remove the shard keeper
+          ansible.builtin.import_role: {name: horaedb.cluster.shard_keeper, tasks_from: remove}
+        - name: Remove HoraeMeta
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: remove}
+      rescue: *release_lock
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Remove the members, groups: [horaemeta], role: horaemeta, tasks: remove}
-
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Remove the firewall rules, groups: [horaedb_with_access_rules], role: access, tasks: remove}
+- name: Remove the firewall rules
+  hosts: "{{ ['horaedb_with_access_rules'] | select('in', groups) }}"
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Remove the access rules
+      block:
+        - name: Remove the firewall rules and the SELinux module
+          ansible.builtin.import_role: {name: horaedb.cluster.access, tasks_from: remove}
+      rescue: *release_lock

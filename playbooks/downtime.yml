@@ -7,10 +7,11 @@
 
 - name: Check that an action and a host were given
   hosts: horaemeta:horaedb
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Validate the request
       ansible.builtin.include_role: {name: horaedb.cluster.maintenance, tasks_from: validate}
@@ -26,10 +27,19 @@
   when: horaedb_downtime | default('') != 'end'  # A stopped node must be able to return, even if the inventory has changed.
 
 # Without a leader, neither the forgotten shards nor the order of the hosts can be determined.
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Restore the quorum after an interrupted run, groups: [horaemeta], role: horaemeta, tasks: converge}
-  when: horaedb_downtime is not defined and not preflight_result.lives
+- name: Restore the quorum after an interrupted run
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Start stopped members
+      when: horaedb_downtime is not defined and not preflight_result.lives
+      block:
+        - name: Start HoraeMeta
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: converge}
+      rescue:
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
@@ -52,10 +62,7 @@
 
 - name: Release the lock during a manual downtime
   hosts: horaedb
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: *connection
   tasks:
     - name: Release the operation lock
       ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: release_lock}

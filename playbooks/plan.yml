@@ -19,9 +19,13 @@
     - name: Check every daemon
       ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: foresee}
 
-    - name: Check firewall, SELinux and HTTPS
-      ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: "{{ item }}"}
-      loop: "{{ ['admit', 'finish'] if preflight_result.access.values() is any else [] }}"
+    - name: Check the new firewall rules and SELinux
+      ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: admit}
+      when: preflight_result.access.values() is any
+
+    - name: Check HTTPS and former firewall rules
+      ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: finish}
+      when: preflight_result.access.values() is any
 
     - name: Find data nodes that gave shards away
       ansible.builtin.set_fact:

@@ -6,10 +6,11 @@
 # Before any host is connected to: the host of a member that leaves may be dead.
 - name: Check which members leave
   hosts: horaemeta
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
   tasks:
     - name: Validate the inventory
@@ -41,9 +42,23 @@
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Remove former members, groups: [horaemeta], role: horaemeta, tasks: leave}
+- name: Remove former members
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Change the member list
+      block:
+        - name: Remove the member from the cluster
+          horaedb.cluster.etcd_member:
+            topology: "{{ preflight_result.topology_json }}"
+            host: "{{ item }}"
+            state: absent
+          loop: "{{ horaemeta_remove | split(',') }}"
+          run_once: true
+      rescue:
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml

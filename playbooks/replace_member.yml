@@ -6,10 +6,11 @@
 
 - name: Select the member to replace
   hosts: horaemeta
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
   tasks:
     - name: Check that horaemeta_replace is a member
@@ -34,9 +35,24 @@
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
-- ansible.builtin.import_playbook: steps/one_at_a_time.yml
-  vars:
-    __step: {name: Replace the members, groups: [horaemeta_to_replace], role: horaemeta, tasks: join_member}
+- name: Replace the members
+  hosts: "{{ ['horaemeta_to_replace'] | select('in', groups) }}"
+  <<: *connection
+  serial: 1
+  tasks:
+    - name: Replace one member
+      block:
+        - name: Pause and run the hook before_host
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: before_host}
+          when: &has_hooks horaedb_cluster_hooks is defined or horaedb_cluster_pause is defined
+        - name: Replace this member
+          ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: join_member}
+        - name: Run the hook after_host
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: after_host}
+          when: *has_hooks
+      rescue:
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml

@@ -5,41 +5,93 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_restore: true}
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Find the tables of the data nodes, groups: [horaedb], role: horaedb, tasks: read_logged_tables, only_checks: true}
+- name: Find the tables of the data nodes
+  hosts: horaedb
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  any_errors_fatal: true
+  vars: {__operation_last_message: The run was refused for the reason above.}
+  tasks:
+    - name: Find the tables
+      block:
+        # plugins/module_utils/procedures/newer_tables.py
+        - name: Read the table names from the log
+          horaedb.cluster.procedure:
+            name: read_logged_tables
+          register: horaedb_logged_tables
+      rescue: &release_lock
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
+- name: Choose the source for the restore
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
   vars:
-    __step:
-      name: Choose the source for the restore
-      groups: [horaemeta]
-      role: horaemeta
-      tasks: choose_restore_source
-      only_checks: true
-      last_message: "{{ __horaemeta_source.refusal | default('') }}"
+    __operation_last_message: "{{ __horaemeta_source.refusal | default('The run was refused for the reason above.', true) }}"
+  tasks:
+    - name: Check the request
+      block:
+        - name: Choose the source
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: choose_restore_source}
+      rescue: *release_lock
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Stop the members and restore the metadata, groups: [horaemeta], role: horaemeta, tasks: restore}
+- name: Stop the members and restore the metadata
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Restore the metadata
+      block:
+        - name: Replace the data of every member
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: restore}
+      rescue: *release_lock
 
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
 # The table ids are advanced during the election, in which no client can create a table.
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Start all members together, groups: [horaemeta], role: horaemeta, tasks: start_restored, ready: process}
-  when: not ansible_check_mode
+- name: Start all members together
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  vars: {__horaemeta_ready: process}
+  tasks:
+    - name: Start the restored member
+      when: not ansible_check_mode
+      block:
+        - name: Install and start HoraeMeta
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: converge}
+        - name: Advance the table ids
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: renumber_tables}
+      rescue: *release_lock
 
 - name: Start the remaining daemons
   ansible.builtin.import_playbook: steps/converge.yml
   when: not ansible_check_mode
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Take over the lock in the restored metadata, groups: [horaemeta], role: operation, tasks: take_over_restored_lock}
-  when: not ansible_check_mode
+- name: Take over the lock in the restored metadata
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Take over the lock
+      when: not ansible_check_mode
+      block:
+        # The snapshot contains the lock of the run that saved it, for example an upgrade. This run holds the lock file that is used without a cluster.
+        - name: Read the former holder of the lock
+          horaedb.cluster.cluster_info: {topology: "{{ preflight_result.topology_json }}", journal: 1, settle: 20}
+          register: __operation_cluster
+          run_once: true
+
+        - name: Acquire the operation lock
+          ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: acquire_lock}
+          vars:
+            horaedb_cluster_break_lock: "{{ (__operation_cluster.operation or {}).id | default('') }}"
+      rescue: *release_lock
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml

@@ -19,7 +19,10 @@
       run_once: true
       any_errors_fatal: true
 
-    - name: Create or remove the timer
-      ansible.builtin.include_role:
-        name: horaedb.cluster.horaemeta
-        tasks_from: "{{ 'schedule_snapshots' if horaemeta_snapshot_calendar | default('') else 'unschedule_snapshots' }}"
+    - name: Create the timer
+      ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: schedule_snapshots}
+      when: horaemeta_snapshot_calendar | default('') is truthy
+
+    - name: Remove the timer
+      ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: unschedule_snapshots}
+      when: horaemeta_snapshot_calendar | default('') is falsy

@@ -1,26 +1,36 @@
 ---
 # Deploys a cluster on bare hosts, or applies a changed inventory to a running cluster.
+# A first deployment with the default variables only has hosts for preflight_and_lock.yml, converge.yml and verify.yml.
+
+# All hosts: role preflight
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_start_over: true}
 
+# All hosts, if the cluster uses a firewall, SELinux or HTTPS: role access
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
+# Group horaemeta: roles horaemeta and shard_keeper. Group horaedb: roles meta_proxy and horaedb
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml
 
+# One host, if HoraeMeta has forgotten a shard: role shard_repair
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
 
+# All hosts, in dynamic topology: role operation
 - name: Wait for the shards of new data nodes
   ansible.builtin.import_playbook: steps/settle_shards.yml
 
+# Hosts with a changed daemon: roles horaemeta and horaedb
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
 
+# Members with a changed client port: role horaemeta. Hosts with a firewall or HTTPS: role access
 - name: Offer HTTPS and close former ports
   ansible.builtin.import_playbook: steps/finish_changes.yml
 
+# One host: role operation
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -6,10 +6,11 @@
 # The play ends early without a comparison, because skipping its tasks for each host would take 5 % of the time.
 - name: Read the services and disks of the hosts
   hosts: horaemeta:horaedb
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Validate the topology
       horaedb.cluster.topology_check: {live: false, brief: true}
@@ -32,10 +33,7 @@
 
 - name: Read the cluster
   hosts: horaemeta:horaedb
-  gather_facts: false
-  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
-  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
-  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  <<: *connection
   tasks:
     - name: Read the cluster
       horaedb.cluster.cluster_status:

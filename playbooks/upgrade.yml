@@ -11,10 +11,22 @@
 - name: Stage and test the new programs on every host
   ansible.builtin.import_playbook: steps/converge.yml
 
-- ansible.builtin.import_playbook: steps/in_parallel.yml
-  vars:
-    __step: {name: Save the metadata before the first process stops, groups: [horaemeta], role: horaemeta, tasks: snapshot}
-  when: lookup('horaedb.cluster.run', 'restarts') | length > 0
+- name: Save the metadata before the first process stops
+  hosts: horaemeta
+  gather_facts: false
+  become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+  become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+  remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  any_errors_fatal: true
+  tasks:
+    - name: Save the metadata
+      when: lookup('horaedb.cluster.run', 'restarts') | length > 0
+      block:
+        - name: Save a snapshot on every member
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: snapshot}
+      rescue:
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml

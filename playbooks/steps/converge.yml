@@ -2,28 +2,51 @@
 # On all hosts in parallel, because new members only wait for each other for a limited time. Running daemons aren't restarted here.
 # The first election of a new cluster takes 4 s or more, in which the other daemons are installed. Members that return with their data need a leader,
 # because later steps read the shard map.
-- ansible.builtin.import_playbook: in_parallel.yml
+- name: Install and configure the members
+  hosts: horaemeta
+  <<: &connection
+    gather_facts: false
+    become: "{{ lookup('horaedb.cluster.run', 'keyword', 'become') }}"
+    become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
+    remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
+  any_errors_fatal: true
   vars:
-    __step:
-      name: Install and configure the members
-      groups: [horaemeta]
-      role: horaemeta
-      tasks: converge
-      ready: "{{ 'leader' if preflight_result.lives or preflight_host.state.member_holds | default(true) else 'port' }}"
+    __cluster_running: "{{ preflight_result.lives }}"
+    __member_has_data: "{{ preflight_host.state.member_holds | default(true) }}"
+    __horaemeta_ready: "{{ 'leader' if __cluster_running or __member_has_data else 'port' }}"
+  tasks:
+    - name: Converge the member
+      block:
+        - name: Install and start HoraeMeta
+          ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: converge}
+      rescue: &release_lock
+        - name: Release the lock and report the failure
+          ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
-- ansible.builtin.import_playbook: in_parallel.yml
+- name: Install and configure the data nodes
+  hosts: horaedb
+  <<: *connection
+  any_errors_fatal: true
   vars:
-    __step:
-      name: Install and configure the proxies
-      groups: [horaedb]
-      role: meta_proxy
-      tasks: converge
-      ready: "{{ 'leader' if preflight_result.lives or preflight_host.state.node_holds | default(true) else 'port' }}"
+    __cluster_running: "{{ preflight_result.lives }}"
+    __node_has_data: "{{ preflight_host.state.node_holds | default(true) }}"
+    __meta_proxy_ready: "{{ 'leader' if __cluster_running or __node_has_data else 'port' }}"
+  tasks:
+    - name: Converge the data node
+      block:
+        - name: Install and start the proxy
+          ansible.builtin.import_role: {name: horaedb.cluster.meta_proxy, tasks_from: converge}
+        - name: Install and start HoraeDB
+          ansible.builtin.import_role: {name: horaedb.cluster.horaedb, tasks_from: converge}
+      rescue: *release_lock
 
-- ansible.builtin.import_playbook: in_parallel.yml
-  vars:
-    __step: {name: Install and configure the data nodes, groups: [horaedb], role: horaedb, tasks: converge}
-
-- ansible.builtin.import_playbook: in_parallel.yml
-  vars:
-    __step: {name: Install and configure the shard keepers, groups: [horaemeta], role: shard_keeper, tasks: converge}
+- name: Install and configure the shard keepers
+  hosts: horaemeta
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Converge the shard keeper
+      block:
+        - name: Install and start the shard keeper
+          ansible.builtin.import_role: {name: horaedb.cluster.shard_keeper, tasks_from: converge}
+      rescue: *release_lock

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: run
-short_description: Read the state of the current run
+short_description: "Internal: read the state of the current run"
 version_added: 0.6.0
 author:
   - the horaedb.cluster authors (@horaedb)
@@ -16,10 +16,37 @@ description:
   - This lookup is internal and may change in any release.
 options:
   _terms:
-    description: The name of a method in C(run_state.py) or C(access_state.py) in C(plugins/plugin_utils/operation), and its arguments.
+    description: A name from the notes, and its arguments. Each name is a method in C(run_state.py) or C(access_state.py) in C(plugins/plugin_utils/operation).
     type: list
     elements: str
     required: true
+notes:
+  - C(access) - This host's variables for the firewall and HTTPS.
+  - C(admitted_host) - A host that the other hosts' firewalls admit, if they may block this host.
+  - C(archive) - The path of this data node's backup.
+  - C(by_host VARIABLE FIELD) - A registered result, or one of its fields, for each host of the play.
+  - C(connections) - The results of the connection test.
+  - C(daemons before|after) - The versions and generations, for the journal.
+  - C(data_dirs) - This data node's directories with data.
+  - C(excluded_hosts IS_RUNNING) - The running or the stopped hosts outside of this run.
+  - C(excluded_running_hosts) - The hosts outside of this run with at least one running daemon.
+  - C(has_proxies) - Whether the data nodes reach HoraeMeta through haproxy.
+  - C(is_unchanged) - Whether this run has changed nothing on a running cluster.
+  - C(keyword NAME) - A keyword such as C(become), from the user's play or the command line.
+  - C(login) - The user and the password for the write-read test.
+  - C(member) - This host's member in the topology.
+  - C(metadata_age) - The seconds since HoraeMeta's metadata was restored.
+  - C(moves) - The hosts to move, with their groups for C(add_host).
+  - C(newest_snapshot) - The snapshot of this run with the highest revision.
+  - C(node) - This host's data node in the topology.
+  - C(pending_changes) - One sentence for each stopped or changed daemon on this host.
+  - C(restarted_nodes) - The data nodes that this run restarts.
+  - C(restarts) - The hosts to restart, with their groups for C(add_host).
+  - C(stale_hosts DAEMON) - The hosts on which the daemon needs a restart, the leader last.
+  - C(topology) - The topology as JSON, with the names and ports that this run has changed.
+  - C(users_configs) - The users file for HoraeDB's generation.
+  - C(users_file_problems) - The problems with the operator's own users file.
+  - C(users_volumes) - The options that mount the operator's own users file into the container.
 """
 
 EXAMPLES = r"""

@@ -12,19 +12,36 @@ from typing import Any
 
 import pytest
 import yaml
-from jinja2 import Environment
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from ansible_collections.horaedb.cluster.plugins.lookup import run
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name != "bundle.yml")
 
 
-def plays(path: pathlib.Path, step: dict[str, Any] | None = None) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield the plays of a playbook and its imports, each with its file and the fields of its step."""
-    for play in yaml.safe_load(path.read_text(encoding="utf-8")):
+def load(path: pathlib.Path) -> Any:
+    return yaml.safe_load(path.read_text(encoding="utf-8"))
+
+
+def plays(path: pathlib.Path) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the plays of a playbook and its imports, each with its file."""
+    for play in load(path):
         if "hosts" in play:
-            yield path.name, {**play, **(step or {})}
+            yield path.name, play
         else:
-            yield from plays(path.parent / play["ansible.builtin.import_playbook"], play.get("vars", {}).get("__step"))
+            yield from plays(path.parent / play["ansible.builtin.import_playbook"])
+
+
+def task_files(tasks: list[dict[str, Any]], folder: pathlib.Path = ROOT) -> Iterator[pathlib.Path]:
+    """Yield the files that the tasks import or include, except for the operator's hooks."""
+    for task in tasks:
+        yield from task_files([*task.get("block", ()), *task.get("rescue", ()), *task.get("always", ())], folder)
+        for kind in ("import", "include"):
+            if role := task.get("ansible.builtin.%s_role" % kind):
+                yield ROOT / "roles" / role["name"].removeprefix("horaedb.cluster.") / "tasks" / (role.get("tasks_from", "main") + ".yml")
+            if (name := task.get("ansible.builtin.%s_tasks" % kind)) and "horaedb_cluster_hooks" not in name:
+                yield folder / name
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
@@ -33,11 +50,34 @@ def test_every_playbook_resolves_custom_group_names_first(path: pathlib.Path) ->
     assert next(plays(path))[0] == "find_hosts.yml"
 
 
+def test_every_included_file_exists_under_its_literal_name() -> None:
+    """Ansible only notices a missing file when a run reaches the include."""
+    files = [file for path in PLAYBOOKS for _file, play in plays(path) for file in task_files(play["tasks"])]
+    files += [file for path in ROOT.glob("roles/*/tasks/*.yml") for file in task_files(load(path), path.parent)]
+    assert files and [file for file in files if not file.exists()] == []
+
+
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
-def test_every_play_has_a_name_and_every_step_its_tasks(path: pathlib.Path) -> None:
-    for _file, play in plays(path):
-        assert "{{" not in play["name"]
-        assert "role" not in play or (ROOT / "roles" / play["role"] / "tasks" / (play["tasks"] + ".yml")).exists()
+def test_a_failure_under_the_lock_releases_it_and_ends_the_run(path: pathlib.Path) -> None:
+    is_locked = False
+    for file, play in plays(path):
+        if is_locked and play["name"] != "Release the lock during a manual downtime":
+            assert play.get("any_errors_fatal") or play.get("serial") == 1, play["name"]
+            assert all("fail" in [file.stem for file in task_files(task.get("rescue", []))] for task in play["tasks"]), play["name"]
+        is_locked = is_locked or file == "preflight_and_lock.yml"
+
+
+def test_plays_on_the_hosts_take_the_keywords_of_the_users_play() -> None:
+    keywords = {name: "{{ lookup('horaedb.cluster.run', 'keyword', '%s') }}" % name for name in ("become", "become_method", "remote_user")}
+    without_keywords = {file for path in PLAYBOOKS for file, play in plays(path) if not keywords.items() <= play.items()}
+    assert without_keywords == {"find_hosts.yml", "report.yml", "validate.yml"}
+
+
+def test_the_lookup_run_lists_exactly_the_values_in_use() -> None:
+    files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*") if path.suffix in (".yml", ".j2")]
+    used_names = {name for path in files for name in re.findall(r"'horaedb.cluster.run', '(\w+)'", path.read_text(encoding="utf-8"))}
+    assert used_names == {re.findall(r"\w+", note)[1] for note in yaml.safe_load(run.DOCUMENTATION)["notes"]}
+    assert used_names <= set(dir(run.AccessState))
 
 
 @pytest.mark.parametrize("paths", [PLAYBOOKS, [ROOT / "site.yml"]], ids=["playbooks", "site.yml"])
@@ -62,8 +102,9 @@ def test_playbooks_can_be_listed_from_another_directory(paths: list[pathlib.Path
 )
 def test_only_new_members_of_a_new_cluster_skip_waiting_for_a_leader(lives: bool, state: dict[str, bool], later: bool) -> None:
     """Members that come back with their data must wait for a leader, because the next steps query the leader for forgotten shards."""
-    play = next(play for _file, play in plays(ROOT / "playbooks" / "steps" / "converge.yml"))
-    ready = Environment(autoescape=False).from_string(play["ready"]).render(preflight_result={"lives": lives}, preflight_host={"state": state})
+    play = DataLoader().load_from_file(str(ROOT / "playbooks" / "steps" / "converge.yml"), trusted_as_template=True)[0]
+    variables = {**play["vars"], "preflight_result": {"lives": lives}, "preflight_host": {"state": state}}
+    ready = Templar(variables=variables).template(variables["__horaemeta_ready"])
     assert ready == ("port" if later else "leader")
 
 
@@ -74,11 +115,7 @@ def test_no_template_uses_ansible_managed() -> None:
 
 
 def test_steps_that_take_a_host_down_run_the_operators_hooks() -> None:
-    serial = [(file, play) for path in PLAYBOOKS for file, play in plays(path) if "serial" in play]
-    assert {file for file, _play in serial} == {"one_at_a_time.yml"}
-    assert {play["tasks"] for _file, play in serial if not play.get("hooks", True)} == {"reconcile_tables", "write_copy"}
-
-
-def test_a_harmless_failure_is_not_reported_as_the_cause_of_a_later_one() -> None:
-    [task] = yaml.safe_load((ROOT / "roles/operation/tasks/settle_shards.yml").read_text(encoding="utf-8"))
-    assert task["rescue"][-1]["ansible.builtin.set_fact"] == {"ansible_failed_result": {}}
+    serial_plays = {play["name"]: play for path in PLAYBOOKS for _file, play in plays(path) if "serial" in play}
+    steps = {name: [file.stem for file in task_files(play["tasks"][0]["block"])] for name, play in serial_plays.items()}
+    without_hooks = {name for name, files in steps.items() if files[:1] + files[-1:] != ["before_host", "after_host"]}
+    assert without_hooks == {"Reconcile the tables of HoraeMeta and the data nodes", "Write and verify the archives"}

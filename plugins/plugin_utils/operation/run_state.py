@@ -119,11 +119,6 @@ class RunState:
         members, nodes = ([move["host"] for move in self.preflight["moving"] if move["daemon"] == daemon] for daemon in ("horaemeta", "horaedb"))
         return _selection(horaemeta_to_move=self._in_order("horaemeta", members), horaedb_to_move=self._in_order("horaedb", [*nodes, *self.preflight["down"]]))
 
-    def move_of(self, daemon: str) -> dict[str, Any]:
-        """The move of a daemon on this host; empty if it stays."""
-        moves = (move for move in self.preflight["moving"] if (move["daemon"], move["host"]) == (daemon, self._variables["inventory_hostname"]))
-        return dict(plain(next(moves, {})))
-
     def pending_changes(self) -> list[str]:
         """One sentence for each daemon on this host that is stopped or has a pending change, from the roles' results in check mode."""
         host = self._variables["inventory_hostname"]

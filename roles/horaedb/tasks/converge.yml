@@ -21,11 +21,11 @@
         target: "@current@/horaedb.toml"
     ports: "{{ lookup('horaedb.cluster.run', 'node').ports.values() | list }}"
     paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') + [horaedb_log_dir | normpath] }}"
-    start_after: {kind: leader, topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"}
+    start_after: {kind: leader, topology: &topology "{{ lookup('horaedb.cluster.run', 'topology') }}"}
     # For the reasons, see plugins/module_utils/procedures/context.py.
     crashes: 6
     min_age: 30
-    ready: {kind: node, topology: "{{ lookup('horaedb.cluster.run', 'topology') }}", host: "{{ inventory_hostname }}"}
+    ready: {kind: node, topology: *topology, host: "{{ inventory_hostname }}"}
     ready_timeout: "{{ horaedb_ready_timeout | int }}"
     log: &log "{{ horaedb_log_dir | normpath }}/horaedb.log"
     keep: "{{ horaedb_keep_generations | int }}"
@@ -38,21 +38,17 @@
           {{ lookup('horaedb.cluster.run', 'topology') | horaedb.cluster.horaedb_config(inventory_hostname, horaedb_settings, horaedb_object_store, horaedb_wal)
              | horaedb.cluster.to_toml }}
       binary:
+        <<: &source {src: "{{ horaedb_binary }}", checksum: "{{ horaedb_checksum }}", version_command: [-V]}
         name: horaedb-server
-        src: "{{ horaedb_binary }}"
-        checksum: "{{ horaedb_checksum }}"
         image_path: "{{ horaedb_image_binary }}"
         hint: It is set by horaedb_binary and horaedb_checksum.
-        version_command: [-V]
       image:
+        <<: *source
         engine: "{{ horaedb_install_method }}"
-        src: "{{ horaedb_binary }}"
-        checksum: "{{ horaedb_checksum }}"
         program: "{{ horaedb_image_binary }}"
         hint: >-
           The variables are horaedb_binary, horaedb_checksum and horaedb_image_binary, and for a login horaedb_cluster_registry_username and
           horaedb_cluster_registry_password.
-        version_command: [-V]
       unit:
         description: HoraeDB data node of {{ preflight_result.topology.cluster }}
         after: [horaedb-meta-proxy.service]
@@ -61,7 +57,7 @@
         user: "{{ horaedb_user }}"
         group: "{{ horaedb_user }}"
         command: "{{ '@dir@/horaedb-server' if horaedb_install_method == 'binary' else horaedb_image_binary }} --config @dir@/horaedb.toml"
-        writable: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+        writable: &data_dirs "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
         directory: "{{ '@dir@' if horaedb_users else '' }}"
         log: *log
         stop_timeout: "{{ horaedb_stop_timeout | int }}"
@@ -75,5 +71,5 @@
       files:
         name: horaedb
         user: "{{ horaedb_user }}"
-        data_dirs: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+        data_dirs: *data_dirs
         log_dir: "{{ horaedb_log_dir | normpath }}"

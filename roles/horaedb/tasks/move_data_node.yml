@@ -1,13 +1,15 @@
 ---
 # plugins/module_utils/procedures/move_data.py. An interrupted run may have completed the move, and left the data node stopped.
 - name: Move the data node
-  when: lookup('horaedb.cluster.run', 'move_of', 'horaedb') | length > 0
+  vars:
+    __horaedb_moves: "{{ preflight_result.moving | selectattr('daemon', 'eq', 'horaedb') | selectattr('host', 'eq', inventory_hostname) }}"
+  when: __horaedb_moves | length > 0
   block:
     - name: Stop the data node and move its data
       horaedb.cluster.procedure:
         name: move_data_node
         options:
-          directories: "{{ lookup('horaedb.cluster.run', 'move_of', 'horaedb').directories }}"
+          directories: "{{ __horaedb_moves[0].directories }}"
           duration: &both_copies "{{ 2 * horaedb_downtime_timeout | default(3600) | int }}"
       timeout: *both_copies
       register: horaedb_result

@@ -5,7 +5,8 @@
   vars: {__preflight_caller: horaedb}
 
 - name: Stage HoraeDB
-  ansible.builtin.import_tasks: stage.yml
+  ansible.builtin.import_tasks: converge.yml
+  vars: {__horaedb_state: staged}
 
 - name: Restart the data node
   ansible.builtin.import_tasks: restart_data_node.yml

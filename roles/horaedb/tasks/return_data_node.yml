@@ -1,10 +1,12 @@
 ---
 # The host may have been reinstalled, or the data moved.
 - name: Stage the proxy
-  ansible.builtin.import_role: {name: horaedb.cluster.meta_proxy, tasks_from: stage}
+  ansible.builtin.import_role: {name: horaedb.cluster.meta_proxy, tasks_from: converge}
+  vars: {__meta_proxy_state: staged}
 
 - name: Stage HoraeDB
-  ansible.builtin.import_tasks: stage.yml
+  ansible.builtin.import_tasks: converge.yml
+  vars: {__horaedb_state: staged}
 
 # plugins/module_utils/procedures/downtime.py
 - name: Return the data node to service

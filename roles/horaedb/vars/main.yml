@@ -1,3 +1,3 @@
 ---
-# The option `state` of the module `daemon`. stage.yml, stop.yml and remove.yml set other values.
+# The option `state` of the module `daemon`. Callers of converge.yml also set staged, stopped or absent.
 __horaedb_state: started

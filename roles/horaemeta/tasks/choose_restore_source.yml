@@ -2,7 +2,7 @@
 - name: Find sources for the restore
   horaedb.cluster.meta_restore:
     state: listed
-    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
+    topology: "{{ preflight_result.topology_json }}"
     host: "{{ inventory_hostname }}"
     snapshot_dir: "{{ horaemeta_snapshot_dir | normpath }}"
     etcdctl: "{{ horaemeta_etcdctl | default('etcdctl') }}"

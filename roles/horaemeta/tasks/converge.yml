@@ -1,6 +1,6 @@
 ---
 # Stages HoraeMeta's program, configuration and unit, and starts it unless it is running. A running process keeps its generation until its restart.
-# plugins/action/daemon.py sends the program to the host, and plugins/module_utils/service/run.py does the work there.
+# plugins/action/daemon.py fetches the binary and sends it to the host. There, plugins/module_utils/service/apply.py installs and starts it.
 - name: Apply HoraeMeta's desired state
   horaedb.cluster.daemon:
     name: horaemeta
@@ -25,7 +25,7 @@
         target: "@current@/horaemeta.toml"
     ports: "{{ lookup('horaedb.cluster.run', 'member').ports.values() | list }}"
     paths: ["{{ horaemeta_data_dir | normpath }}", "{{ horaemeta_log_dir | normpath }}"]
-    ready: "{{ __horaemeta_parts.ready[__step.ready | default('leader')] }}"
+    ready: "{{ __horaemeta_parts.ready[__horaemeta_ready | default('leader')] }}"
     ready_timeout: "{{ horaemeta_ready_timeout | int }}"
     log: &log "{{ horaemeta_log_dir | normpath }}/horaemeta.log"
     keep: "{{ horaemeta_keep_generations | int }}"
@@ -33,21 +33,17 @@
   vars:
     __horaemeta_parts:
       binary:
+        <<: &source {src: "{{ horaemeta_binary }}", checksum: "{{ horaemeta_checksum }}", version_command: [--version]}
         name: horaemeta-server
-        src: "{{ horaemeta_binary }}"
-        checksum: "{{ horaemeta_checksum }}"
         image_path: "{{ horaemeta_image_binary }}"
         hint: It is set by horaemeta_binary and horaemeta_checksum.
-        version_command: [--version]
       image:
+        <<: *source
         engine: "{{ horaemeta_install_method }}"
-        src: "{{ horaemeta_binary }}"
-        checksum: "{{ horaemeta_checksum }}"
         program: "{{ horaemeta_image_binary }}"
         hint: >-
           The variables are horaemeta_binary, horaemeta_checksum and horaemeta_image_binary, and for a login horaedb_cluster_registry_username and
           horaedb_cluster_registry_password.
-        version_command: [--version]
       unit:
         description: HoraeMeta member of {{ preflight_result.topology.cluster }}
         user: "{{ horaemeta_user }}"

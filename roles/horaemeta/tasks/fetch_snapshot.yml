@@ -14,7 +14,7 @@
 
     # The snapshot itself doesn't contain the hosts, addresses, versions and configurations of its cluster.
     - name: Read the cluster
-      horaedb.cluster.cluster_info: {topology: "{{ lookup('horaedb.cluster.run', 'topology') }}", journal: 10}
+      horaedb.cluster.cluster_info: {topology: "{{ preflight_result.topology_json }}", journal: 10}
       register: __horaemeta_cluster
 
     - name: Write the state of the cluster beside it

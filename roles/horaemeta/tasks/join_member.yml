@@ -1,7 +1,7 @@
 ---
 - name: Check whether the member needs to join
   horaedb.cluster.etcd_member:
-    topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
+    topology: "{{ preflight_result.topology_json }}"
     host: "{{ inventory_hostname }}"
     state: learner
   register: __horaemeta_membership
@@ -19,8 +19,9 @@
   block:
     # If several members are new, later ones aren't in the member list yet.
     - name: Stage HoraeMeta with the current member list
-      ansible.builtin.import_tasks: stage.yml
+      ansible.builtin.import_tasks: converge.yml
       vars:
+        __horaemeta_state: staged
         __horaemeta_joining: {initial-cluster-state: existing, initial-cluster: "{{ __horaemeta_membership.initial_cluster }}"}
 
     # plugins/module_utils/procedures/join_member.py

@@ -4,7 +4,7 @@
   horaedb.cluster.procedure:
     name: move_member
     options:
-      directories: "{{ lookup('horaedb.cluster.run', 'move_of', 'horaemeta').directories }}"
+      directories: "{{ (preflight_result.moving | selectattr('daemon', 'eq', 'horaemeta') | selectattr('host', 'eq', inventory_hostname) | first).directories }}"
       duration: &both_copies "{{ 2 * horaedb_downtime_timeout | default(3600) | int }}"
   timeout: *both_copies
   register: horaemeta_result

@@ -5,7 +5,8 @@
   vars: {__preflight_caller: horaemeta}
 
 - name: Stage HoraeMeta
-  ansible.builtin.import_tasks: stage.yml
+  ansible.builtin.import_tasks: converge.yml
+  vars: {__horaemeta_state: staged}
 
 - name: Restart the member
   ansible.builtin.import_tasks: restart_member.yml

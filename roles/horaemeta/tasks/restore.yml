@@ -57,7 +57,7 @@
     - name: Prepare the restored directories
       horaedb.cluster.meta_restore:
         state: staged
-        topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
+        topology: "{{ preflight_result.topology_json }}"
         host: "{{ inventory_hostname }}"
         source: "{{ horaemeta_snapshot_dir | normpath }}/restored"
         time: "{{ preflight_result.operation.since }}"
@@ -66,7 +66,7 @@
     - name: Stop HoraeMeta and replace its directories
       horaedb.cluster.meta_restore:
         state: restored
-        topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
+        topology: "{{ preflight_result.topology_json }}"
         host: "{{ inventory_hostname }}"
         user: "{{ horaemeta_user }}"
         time: "{{ preflight_result.operation.since }}"

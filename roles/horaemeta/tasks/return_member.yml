@@ -1,6 +1,7 @@
 ---
 - name: Stage HoraeMeta
-  ansible.builtin.import_tasks: stage.yml
+  ansible.builtin.import_tasks: converge.yml
+  vars: {__horaemeta_state: staged}
 
 # plugins/module_utils/procedures/downtime.py
 - name: Return the member to service

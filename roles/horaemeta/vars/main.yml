@@ -1,5 +1,5 @@
 ---
-# The option `state` of the module `daemon`. stage.yml, stop.yml and remove.yml set other values.
+# The option `state` of the module `daemon`. Callers of converge.yml also set staged, stopped or absent.
 __horaemeta_state: started
 # Settings for the first start of a member that joins others (join_member.yml).
 __horaemeta_joining: {}

@@ -1,19 +1,69 @@
 ---
 # The data node stops before the member and starts after it. A cluster's only member keeps running until the work itself stops it, because it has the lock.
-- name: Select the steps for this host
-  ansible.builtin.include_role: {name: "horaedb.cluster.{{ __maintenance_step.role }}", tasks_from: "{{ __maintenance_step.tasks }}"}
-  loop: "{{ __maintenance_steps | selectattr('if') }}"
-  loop_control: {loop_var: __maintenance_step, label: "{{ __maintenance_step.tasks }}"}
-  vars:
-    __maintenance_steps:
-      - {role: horaedb, tasks: check_copy, if: "{{ __maintenance_has.node and maintenance_data == 'save' }}"}
-      # The first check was before the lock, and the disk may have returned since.
-      - {role: maintenance, tasks: validate_data_work, if: "{{ maintenance_data == 'forget' }}"}
-      - {role: horaedb, tasks: take_data_node_out, if: "{{ __maintenance_has.node and horaedb_downtime | default('begin') == 'begin' }}"}
-      - role: horaemeta
-        tasks: take_member_out
-        if: "{{ __maintenance_has.member and __maintenance_has.work and preflight_result.topology.members | length > 1 }}"
-      - {role: maintenance, tasks: run_work, if: "{{ __maintenance_has.work }}"}
-      # save_data, restore_data or forget_data
-      - {role: horaedb, tasks: "{{ maintenance_data }}_data", if: "{{ __maintenance_has.node and maintenance_data != '' }}"}
-      - {role: horaedb, tasks: return_data_node, if: "{{ __maintenance_has.node and horaedb_downtime | default('end') == 'end' }}"}
+- name: Check that the data can be copied
+  horaedb.cluster.data_copy:
+    state: held
+    paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+    archive: "{{ lookup('horaedb.cluster.run', 'archive') }}"
+    same_disk: "{{ horaedb_data_backup_same_disk | default(false) | bool }}"
+  check_mode: true
+  changed_when: false
+  when: __maintenance_has.node and maintenance_data == 'save'
+
+# The first check was before the lock, and the disk may have returned since.
+- name: Check the lost disk again
+  ansible.builtin.include_tasks: validate_lost_disk.yml
+  when: maintenance_data == 'forget'
+
+- name: Stop this data node
+  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: take_data_node_out}
+  when: __maintenance_has.node and horaedb_downtime | default('begin') == 'begin'
+
+- name: Stop this member
+  ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: take_member_out}
+  when: __maintenance_has.member and __maintenance_has.work and preflight_result.topology.members | length > 1
+
+- name: Run the maintenance
+  when: __maintenance_has.work
+  block:
+    - name: Renew the operation lock
+      ansible.builtin.include_role:
+        name: horaedb.cluster.operation
+        tasks_from: renew_lock
+      vars:
+        operation_step: work on {{ inventory_hostname }}
+        operation_lock_ttl: "{{ (horaedb_downtime_timeout | default(600) | int) + 600 }}"
+      # With two members, there is no quorum during the downtime. The lock was renewed for this time before.
+      when: not __maintenance_has.member or preflight_result.topology.members | length != 2
+
+    - name: Run the operator's command
+      ansible.builtin.shell: "{{ horaedb_downtime_command }}" # noqa command-instead-of-shell
+      changed_when: true
+      timeout: "{{ horaedb_downtime_timeout | default(600) | int }}"
+      when: horaedb_downtime_command is defined
+
+    - name: Reboot the host
+      ansible.builtin.reboot:
+        reboot_timeout: "{{ horaedb_downtime_timeout | default(600) | int }}"
+      when: horaedb_downtime_reboot | default(false) | bool
+  always:
+    # Also after a failure, because two members have no quorum while one is down.
+    - name: Start the member again
+      ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: return_member}
+      when: __maintenance_has.member
+
+- name: Save the data
+  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: save_data}
+  when: __maintenance_has.node and maintenance_data == 'save'
+
+- name: Restore the data
+  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: restore_data}
+  when: __maintenance_has.node and maintenance_data == 'restore'
+
+- name: Forget the lost tables
+  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: forget_data}
+  when: __maintenance_has.node and maintenance_data == 'forget'
+
+- name: Start this data node
+  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: return_data_node}
+  when: __maintenance_has.node and horaedb_downtime | default('end') == 'end'

@@ -17,7 +17,7 @@
     unit: "{{ __meta_proxy_parts.unit | horaedb.cluster.service_unit }}"
     files: "{{ __meta_proxy_parts.files | horaedb.cluster.host_files }}"
     ports: ["{{ meta_proxy_port | int }}"]
-    ready: "{{ __meta_proxy_parts.ready[__step.ready | default('leader')] }}"
+    ready: "{{ __meta_proxy_parts.ready[__meta_proxy_ready | default('leader')] }}"
     ready_timeout: "{{ meta_proxy_ready_timeout | int }}"
     log: &log "{{ meta_proxy_log_dir | normpath }}/horaedb-meta-proxy.log"
     keep: "{{ meta_proxy_keep_generations | int }}"

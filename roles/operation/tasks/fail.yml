@@ -3,17 +3,25 @@
 - name: End the failed operation
   vars:
     __operation_failures: "{{ ansible_play_hosts_all | horaedb.cluster.failures(hostvars) }}"
+    __operation_first_host: "{{ __operation_failures.hosts[0] }}"
+    # A play that only checks the request sets __operation_last_message, because the state of the cluster is unchanged.
+    __operation_report: "{{ __operation_last_message | default(__operation_end.msg | default(__operation_failures.message)) }}"
   block:
     - name: Release the operation lock
       ansible.builtin.import_tasks: release_lock.yml
       # A playbook that only uses the roles has no lock and no journal entry.
       when: preflight_result.operation | default(none) is not none
 
-    - name: Clean up after a failed data backup
-      ansible.builtin.include_role:
-        name: horaedb.cluster.horaedb
-        tasks_from: release_copies
-      when: maintenance_data | default('') == 'save'
+    # After a failed backup, the kept data would take more space every day. Unreachable data nodes delete it with the next backup.
+    - name: Delete the kept data of earlier backups
+      horaedb.cluster.data_copy:
+        state: released
+        paths: "{{ hostvars[item].horaedb_data_copy.held }}"
+      delegate_to: "{{ item }}"
+      loop: "{{ ansible_play_hosts_all | select('in', groups['horaedb']) if maintenance_data | default('') == 'save' else [] }}"
+      when: (hostvars[item].horaedb_data_copy | default({})).held | default([]) | length > 0
+      failed_when: false  # The operator needs the backup's error.
+      ignore_unreachable: true
 
     # For notifications. An error in these tasks must not hide the original failure.
     - name: Run the operator's tasks for a failure
@@ -23,7 +31,7 @@
           ansible.builtin.include_tasks: "{{ horaedb_cluster_hooks.failure }}"
           vars:
             horaedb_cluster_failure: "{{ __operation_failures.message }}"
-          when: inventory_hostname == __operation_failures.hosts[0]
+          when: inventory_hostname == __operation_first_host
       rescue:
         - name: Report the failure of these tasks
           ansible.builtin.debug:
@@ -32,8 +40,5 @@
     # Only on the failed hosts, so that the recap shows them. any_errors_fatal and serial stop the others.
     - name: Report the state of the cluster
       ansible.builtin.fail:
-        msg: >-
-          {{ 'stopped; see the message of ' ~ __operation_failures.hosts[0] if inventory_hostname != __operation_failures.hosts[0]
-             else __step.last_message | default('The run was refused for the reason above.', true) if __step.only_checks | default(false)
-             else __operation_end.msg | default(__operation_failures.message) }}
+        msg: "{{ __operation_report if inventory_hostname == __operation_first_host else 'stopped; see the message of ' ~ __operation_first_host }}"
       when: inventory_hostname in __operation_failures.hosts

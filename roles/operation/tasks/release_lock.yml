@@ -8,7 +8,7 @@
     reason: "{{ __operation_failures.message | default('') }}"
     topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     operation: "{{ preflight_result.operation }}"
-    now: "{{ lookup('horaedb.cluster.run', 'now') }}"
+    now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
     before: "{{ lookup('horaedb.cluster.run', 'daemons', 'before') }}"
     after: "{{ lookup('horaedb.cluster.run', 'daemons', 'after') }}"
   register: __operation_end

@@ -5,6 +5,6 @@
     state: step
     topology: "{{ lookup('horaedb.cluster.run', 'topology') }}"
     operation: "{{ preflight_result.operation }}"
-    now: "{{ lookup('horaedb.cluster.run', 'now') }}"
+    now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
     name: "{{ operation_step }}"
     ttl: "{{ operation_lock_ttl }}"

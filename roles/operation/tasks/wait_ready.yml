@@ -17,7 +17,7 @@
     login: "{{ lookup('horaedb.cluster.run', 'login') if operation_prove else omit }}"
     record: "{{ operation_prove }}"
     operation: "{{ preflight_result.operation if operation_prove and not operation_goes_on else omit }}"
-    now: "{{ lookup('horaedb.cluster.run', 'now') }}"
+    now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
     before: "{{ lookup('horaedb.cluster.run', 'daemons', 'before') if operation_prove else omit }}"
     after: "{{ lookup('horaedb.cluster.run', 'daemons', 'after') if operation_prove else omit }}"
   register: operation_wait_ready

@@ -12,5 +12,13 @@
   no_log: true
 
 - name: Validate the inventory, the hosts and the cluster
-  ansible.builtin.include_tasks: validate_all.yml
+  ansible.builtin.include_tasks: validate.yml
   when: __preflight_playbook.needs_preflight
+
+- name: Test remote storage
+  ansible.builtin.include_tasks: validate_storage.yml
+  when: __preflight_playbook.needs_preflight and preflight_result.remote | length > 0 and not preflight_only_stops
+
+- name: Read the operator's file of users
+  ansible.builtin.include_tasks: read_users_files.yml
+  when: __preflight_playbook.needs_preflight and preflight_result.access.users_file

@@ -1,5 +1,5 @@
 ---
-# Doesn't restart data nodes that still serve forgotten shards. repair_shards.yml does.
+# Doesn't restart data nodes that still serve forgotten shards. playbooks/steps/repair_shards.yml does.
 - name: Plan the repair
   ansible.builtin.import_tasks: plan.yml
 

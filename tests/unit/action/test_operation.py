@@ -9,13 +9,14 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+import yaml
 from ansible import context
 from ansible_collections.horaedb.cluster.plugins.action import operation
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal, operation_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal import Operation
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import this_run
 
-from tests.unit.action.playbook_runner import Play, needs_root
+from tests.unit.action.playbook_runner import ROOT, Play, needs_root
 from tests.unit.helpers.cluster_world import World, ok
 from tests.unit.helpers.etcd_server import etcd
 
@@ -92,6 +93,10 @@ def running_inventory(world: World) -> dict[str, Any]:
 
 def include_role_task(role: str, tasks_from: str, **variables: Any) -> dict[str, Any]:
     return {"ansible.builtin.include_role": {"name": "horaedb.cluster." + role, "tasks_from": tasks_from}, "vars": variables}
+
+
+def load_step(name: str) -> list[dict[str, Any]]:
+    return yaml.safe_load((ROOT / "playbooks" / "steps" / (name + ".yml")).read_text(encoding="utf-8"))
 
 
 PREFLIGHT = include_role_task("preflight", "validate", preflight_take_lock=True)
@@ -173,9 +178,20 @@ def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[.
     facts = {"preflight_result": {"topology_json": json.dumps(world.topology.to_dict())}}
     add_hosts = {"ansible.builtin.add_host": {"name": "{{ item }}", "groups": "horaedb_to_restart"}, "loop": list(world.nodes)}
     print_order = {"ansible.builtin.debug": {"msg": "in this order: {{ groups['horaedb_in_order'] | join(', ') }}"}}
-    tasks = [{"ansible.builtin.set_fact": facts}, add_hosts, include_role_task("operation", "order_nodes"), print_order]
+    [order_play] = [play for play in load_step("roll") if play["name"] == "Order the data nodes"]
+    tasks = [{"ansible.builtin.set_fact": facts}, add_hosts, *order_play["tasks"], print_order]
     run = Play(tmp_path)({"horaedb": {"hosts": {node: {} for node in world.nodes}}}, [{"hosts": "all", "tasks": tasks}])
     assert run.code == 0 and "in this order: db3, db1, db2" in run.text, run.text
+
+
+def test_a_harmless_failure_is_not_reported_as_the_cause_of_a_later_one(tmp_path: pathlib.Path) -> None:
+    """The wait for the shards fails on d1, because preflight hasn't run. The run continues, and then fails on d2."""
+    facts = {"ansible.builtin.set_fact": {"preflight_result": {}}}
+    block = {"block": [{"ansible.builtin.fail": {"msg": "the disk is full"}}], "rescue": [include_role_task("operation", "fail")]}
+    plays = [{"hosts": "all", "tasks": [facts]}, *load_step("settle_shards")]
+    plays.append({"hosts": "all", "tasks": [{**block, "when": "inventory_hostname == 'd2'"}]})
+    run = Play(tmp_path)({"horaedb_with_moving_shards": {"hosts": {"d1": {}, "d2": {}}}}, plays)
+    run.refused("nothing was checked in this run", "d2: the disk is full")
 
 
 def test_data_can_be_removed_without_preflight(tmp_path: pathlib.Path) -> None:

@@ -41,7 +41,7 @@ def test_a_restore_without_a_source_is_refused_and_ends_with_the_last_message(pl
     block = {
         "block": [{"ansible.builtin.include_role": {"name": "horaedb.cluster.horaemeta", "tasks_from": "restore"}}],
         "rescue": [{"ansible.builtin.include_role": {"name": "horaedb.cluster.operation", "tasks_from": "fail"}}],
-        "vars": {"__step": {"only_checks": True, "last_message": "the list of sources"}},
+        "vars": {"__operation_last_message": "the list of sources"},
     }
     check_task = {"horaedb.cluster.topology_check": {"live": False}, "register": "preflight_result"}
     run = play(TWO_HOSTS, [{"hosts": "m1", "tasks": [check_task, block]}])

@@ -12,7 +12,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 def test_data_are_moved_aside_and_not_deleted(tmp_path: pathlib.Path) -> None:
     """Data that was moved aside earlier stays in place, and a missing directory doesn't stop the run."""
-    task = yaml.safe_load((ROOT / "roles/preflight/tasks/start_over.yml").read_text(encoding="utf-8"))[0]
+    [task] = [task for task in yaml.safe_load((ROOT / "roles/preflight/tasks/validate_again.yml").read_text(encoding="utf-8")) if "vars" in task]
     # Keep the script away from the services of this machine.
     script = task["vars"]["script"].replace("/etc/systemd/system", str(tmp_path / "units"))
     data = tmp_path / "data"
