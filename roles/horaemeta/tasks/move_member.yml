@@ -4,10 +4,12 @@
   horaedb.cluster.procedure:
     name: move_member
     options:
-      directories: "{{ (preflight_result.moving | selectattr('daemon', 'eq', 'horaemeta') | selectattr('host', 'eq', inventory_hostname) | first).directories }}"
+      directories: "{{ __horaemeta_moves[0].directories }}"
       duration: &both_copies "{{ 2 * horaedb_downtime_timeout | default(3600) | int }}"
   timeout: *both_copies
   register: horaemeta_result
+  vars:
+    __horaemeta_moves: "{{ preflight_result.moving | selectattr('daemon', 'eq', 'horaemeta') | selectattr('host', 'eq', inventory_hostname) }}"
 
 - name: Continue on the members' hosts
   ansible.builtin.include_tasks: resume.yml
