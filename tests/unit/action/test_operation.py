@@ -187,10 +187,10 @@ def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[.
 def test_a_harmless_failure_is_not_reported_as_the_cause_of_a_later_one(tmp_path: pathlib.Path) -> None:
     """The wait for the shards fails on d1, because preflight hasn't run. The run continues, and then fails on d2."""
     facts = {"ansible.builtin.set_fact": {"preflight_result": {}}}
-    block = {"block": [{"ansible.builtin.fail": {"msg": "the disk is full"}}], "rescue": [include_role_task("operation", "fail")]}
-    plays = [{"hosts": "all", "tasks": [facts]}, *load_step("settle_shards")]
-    plays.append({"hosts": "all", "tasks": [{**block, "when": "inventory_hostname == 'd2'"}]})
-    run = Play(tmp_path)({"horaedb_with_moving_shards": {"hosts": {"d1": {}, "d2": {}}}}, plays)
+    failure = {"ansible.builtin.fail": {"msg": "the disk is full"}, "when": "inventory_hostname == 'd2'"}
+    block = {"block": [failure], "rescue": [include_role_task("operation", "fail")]}
+    plays = [{"hosts": "all", "tasks": [facts]}, *load_step("settle_shards"), {"hosts": "d1:d2", "tasks": [block]}]
+    run = Play(tmp_path)({"horaedb_with_moving_shards": {"hosts": {"d1": {}}}, "horaedb": {"hosts": {"d2": {}}}}, plays)
     run.refused("nothing was checked in this run", "d2: the disk is full")
 
 
