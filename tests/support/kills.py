@@ -18,7 +18,9 @@ LONG_TASKS = ("desired state]", ": Restart the member]", ": Restart the data nod
 CONTROLLER_TASKS = (
     "Validating arguments",
     "Use the groups",
-    "Begin with the next host",
+    "the hook before_host",
+    "the hook after_host",
+    "Restart this",
     "Continue on the members",
     "Resolve open points",
     "End preflight",
