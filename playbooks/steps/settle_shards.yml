@@ -30,6 +30,9 @@
               run_once: true
             - name: Clear the recorded failure
               ansible.builtin.set_fact: {ansible_failed_result: {}}
+            # A failed run_once task marks all hosts as failed, and the rescue only clears the first.
+            - name: Continue on all hosts
+              ansible.builtin.meta: clear_host_errors
       rescue:
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}

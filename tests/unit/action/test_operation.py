@@ -184,6 +184,14 @@ def test_a_data_node_that_lacks_shards_is_restarted_first(make_world: Callable[.
     assert run.code == 0 and "in this order: db3, db1, db2" in run.text, run.text
 
 
+def test_every_host_continues_after_a_failed_wait_for_the_shards(tmp_path: pathlib.Path) -> None:
+    """Otherwise only the first host is restarted and tested."""
+    facts, last = {"ansible.builtin.set_fact": {"preflight_result": {}}}, {"ansible.builtin.debug": {"msg": "{{ inventory_hostname }} continues"}}
+    plays = [{"hosts": "all", "tasks": [facts]}, *load_step("settle_shards"), {"hosts": "all", "tasks": [last]}]
+    run = Play(tmp_path)({"horaedb_with_moving_shards": {"hosts": {"d1": {}, "d2": {}, "d3": {}}}}, plays)
+    assert run.code == 0 and all("%s continues" % host in run.text for host in ("d1", "d2", "d3")), run.text
+
+
 def test_a_harmless_failure_is_not_reported_as_the_cause_of_a_later_one(tmp_path: pathlib.Path) -> None:
     """The wait for the shards fails on d1, because preflight hasn't run. The run continues, and then fails on d2."""
     facts = {"ansible.builtin.set_fact": {"preflight_result": {}}}
