@@ -12,7 +12,7 @@ short_description: "Internal: remove a member from HoraeMeta's member list, or a
 version_added: 0.6.0
 description:
   - V(learner) removes the member and adds it without a vote. Then start it with an empty directory. V(voting) gives it its vote when it is in sync.
-  - V(told) changes its address in the list to that of the topology. V(absent) removes it. A change that endangers the quorum is refused.
+  - V(told) lists it with its address from O(topology). V(absent) removes it. A change that endangers the quorum is refused.
 author: the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment: [horaedb.cluster.cluster, horaedb.cluster.internal]
 options:
