@@ -15,6 +15,8 @@ PORTS = {"http_port": "horaedb_http_port", "api_port": "horaemeta_http_port", "c
 # The port through which the data nodes reach the members.
 PROXY_PORT = "meta_proxy_port"
 NON_PORT_CHANGES = {name: value for name, value in ROLLING_CHANGES.items() if name not in (*PORTS.values(), PROXY_PORT)}
+# Variables with these endings need not change a file: they control checks and later operations. Some machines run without private users anyway.
+WITHOUT_FILES = ("_version", "_rocksdb_built", "_keep_generations", "_snapshot_dir", "_snapshot_keep", "_ready_timeout", "_package", "_private_users")
 MEMBER_CHANGES = {name: value for name, value in NON_PORT_CHANGES.items() if name.startswith(("horaemeta_", "shard_keeper_"))}
 NODE_CHANGES = {name: value for name, value in NON_PORT_CHANGES.items() if name not in MEMBER_CHANGES}
 
@@ -27,6 +29,7 @@ def assert_applied(operator: Operator, load: Load, cluster: Cluster, changes: di
         rolled = operator.done("site", **changes)
     # The host that runs the final test counts as changed only in a real run.
     predicted, changed = ({host for host, counts in run.recap.items() if counts["changed"]} for run in (planned, rolled))
-    assert predicted and predicted <= changed, (predicted, changed)
+    assert predicted <= changed, (predicted, changed)
+    assert predicted or all(name.endswith(WITHOUT_FILES) for name in changes), "the change has no effect"
     assert cluster.assert_whole() == view
     assert operator.done("site").changed == 0
