@@ -77,6 +77,7 @@ SUPPORT = "horaedb.cluster.support"
 STATUS = "horaedb.cluster.status"
 # Matches a problem in the output of status.yml.
 PROBLEM = re.compile(r"^ *PROBLEM +(.*)$", re.MULTILINE)
+_STARTING = threading.Lock()
 
 # Options of ansible-playbook that define the connection to the hosts, with their names in CLIARGS.
 CONNECTION_OPTIONS = {"user": "remote_user", "private-key": "private_key_file", "become-method": "become_method", "become-user": "become_user"}
@@ -154,24 +155,28 @@ def _run(playbook: str) -> subprocess.CompletedProcess[str]:
     options += ["--%s=%s" % (option, context.CLIARGS[name]) for option, name in CONNECTION_OPTIONS.items() if context.CLIARGS.get(name)]
     options += ["--become"] if context.CLIARGS.get("become") else []
     command = [sys.executable, "-m", "ansible", "playbook", *options, playbook]
-    process = subprocess.Popen(
-        command,
-        # In YAML format, strings keep line breaks, which PROBLEM needs.
-        env={**os.environ, "HORAEDB_PROGRESS_SUPPORT": "false", "HORAEDB_PROGRESS_MISSING": "0", "ANSIBLE_CALLBACK_RESULT_FORMAT": "yaml"},
-        # Without a terminal, nothing can prompt for a password.
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
-        text=True,
-        start_new_session=True,
-    )
-    atexit.register(_terminate, process)
+    # The run may exit while this thread starts the playbook. The handler then waits for the process.
+    started: list[subprocess.Popen[str]] = []
+    atexit.register(_terminate, started)
+    with _STARTING:
+        process = subprocess.Popen(
+            command,
+            # In YAML format, strings keep line breaks, which PROBLEM needs.
+            env={**os.environ, "HORAEDB_PROGRESS_SUPPORT": "false", "HORAEDB_PROGRESS_MISSING": "0", "ANSIBLE_CALLBACK_RESULT_FORMAT": "yaml"},
+            # Without a terminal, nothing can prompt for a password.
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+            start_new_session=True,
+        )
+        started.append(process)
     stdout, errors = process.communicate()
     return subprocess.CompletedProcess(command, process.returncode, stdout, errors)
 
 
-def _terminate(process: subprocess.Popen[str]) -> None:
+def _terminate(started: list[subprocess.Popen[str]]) -> None:
     """End the playbook. Ctrl-C doesn't reach it, because it has its own session."""
-    if process.poll() is None:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGTERM)
+    with _STARTING, contextlib.suppress(ProcessLookupError):
+        if started and started[0].poll() is None:
+            os.killpg(started[0].pid, signal.SIGTERM)

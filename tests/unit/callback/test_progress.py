@@ -81,6 +81,9 @@ EXITING_RUN_SCRIPT = """
 import os, sys, threading, time
 from ansible_collections.horaedb.cluster.plugins.callback import progress
 sys.executable = sys.argv[1]
+# As on a busy machine, the run exits before the thread continues after the start.
+start = progress.subprocess.Popen
+progress.subprocess.Popen = lambda *arguments, **options: (start(*arguments, **options), time.sleep(0.5))[0]
 threading.Thread(target=progress._run, args=("some.playbook",), daemon=True).start()
 while not os.path.exists("begun"):
     time.sleep(0.01)
