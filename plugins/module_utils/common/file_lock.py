@@ -16,6 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Fail
 
 _POLL_INTERVAL = 0.2
 _HOLDER_BYTES = 200
+_CREATE_ATTEMPTS = 100
 
 
 class Busy(Failure):
@@ -38,8 +39,6 @@ def locked(path: str, flags: int = os.O_RDWR | os.O_CREAT, timeout: Optional[flo
     deadline = None if timeout is None else time.monotonic() + timeout
     while True:
         descriptor = _open(path, flags, mode, folder)
-        if descriptor is None:
-            continue
         try:
             if _acquire(descriptor, path, wait=deadline is None):
                 yield descriptor
@@ -52,16 +51,13 @@ def locked(path: str, flags: int = os.O_RDWR | os.O_CREAT, timeout: Optional[flo
             time.sleep(_POLL_INTERVAL)
 
 
-def _open(path: str, flags: int, mode: int, folder: int) -> Optional[int]:
-    """Return None if the folder was deleted in the meantime. Raises FileNotFoundError if `flags` has no O_CREAT."""
-    try:
-        if flags & os.O_CREAT:
+def _open(path: str, flags: int, mode: int, folder: int) -> int:
+    # A former holder may delete the folder between the two calls. In /proc, the same error is permanent.
+    for _attempt in range(_CREATE_ATTEMPTS if flags & os.O_CREAT else 0):
+        with contextlib.suppress(FileNotFoundError):
             os.makedirs(os.path.dirname(path), mode=folder, exist_ok=True)
-        return os.open(path, flags, mode)
-    except FileNotFoundError:
-        if flags & os.O_CREAT:
-            return None
-        raise
+            return os.open(path, flags, mode)
+    return os.open(path, flags, mode)
 
 
 def _acquire(descriptor: int, path: str, wait: bool) -> bool:

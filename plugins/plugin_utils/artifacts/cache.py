@@ -50,8 +50,12 @@ def cache_dir(environ: Mapping[str, str]) -> pathlib.Path:
 
 
 def _is_writable(folder: pathlib.Path) -> bool:
-    existing = next(path for path in (folder, *folder.parents) if os.path.exists(path))
-    return existing.is_dir() and os.access(existing, os.W_OK | os.X_OK)
+    # For root, access() also succeeds where no folder can be created, as in /proc.
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError:
+        return False
+    return os.access(folder, os.W_OK | os.X_OK)
 
 
 def cached_size(cache: pathlib.Path, sha256: str) -> int:

@@ -67,3 +67,15 @@ def test_the_lock_file_and_its_directory_get_the_requested_modes(tmp_path: pathl
             assert (path.stat().st_mode & 0o777, path.parent.stat().st_mode & 0o777) == (0o640, 0o750)
     finally:
         os.umask(before)
+
+
+def test_a_folder_that_cannot_be_created_is_an_error() -> None:
+    with pytest.raises(FileNotFoundError), locked("/proc/missing/lock"):
+        raise AssertionError
+
+
+def test_a_folder_that_is_deleted_after_its_creation_is_created_again(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    path, makedirs = tmp_path / "folder" / "lock", os.makedirs
+    monkeypatch.setattr(os, "makedirs", lambda *_arguments, **_options: monkeypatch.setattr(os, "makedirs", makedirs))
+    with locked(str(path)):
+        assert path.exists()

@@ -222,8 +222,16 @@ def test_the_cache_is_in_the_first_writable_directory(
     monkeypatch.setattr("ansible.constants.ANSIBLE_HOME", str(tmp_path / "ansible"))
     monkeypatch.setattr("ansible.constants.DEFAULT_LOCAL_TMP", str(tmp_path / "run"))
     # Permissions don't apply to root.
-    monkeypatch.setattr("os.access", lambda path, _mode: path.name not in read_only)
+    monkeypatch.setattr("os.access", lambda path, _mode: path.relative_to(tmp_path).parts[0] not in read_only)
     assert cache_dir({}) == tmp_path / expected.replace("home", home) / "horaedb.cluster"
+
+
+def test_a_home_in_which_no_directory_can_be_created_is_passed_over(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
+    monkeypatch.setenv("HOME", "/proc/missing")
+    monkeypatch.setattr("ansible.constants.ANSIBLE_HOME", str(tmp_path))
+    # Some kernels tell root that /proc is writable.
+    monkeypatch.setattr("os.access", lambda _path, _mode: True)
+    assert cache_dir({}) == tmp_path / "horaedb.cluster"
 
 
 def test_the_cache_directory_follows_xdg_cache_home() -> None:
