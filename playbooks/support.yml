@@ -43,6 +43,8 @@
             mode: "0600"
         - name: Write the archive {{ __support_archive }}
           ansible.builtin.shell:
-            cmd: cd {{ __support_folder.path | quote }} && umask 077 && tar -czf {{ __support_archive | quote }} . && rm -r "$PWD"
+            cmd: >-
+              cd {{ __support_folder.path | quote }} && umask 077 && mkdir -p {{ __support_archive | dirname | quote }}
+              && tar -czf {{ __support_archive | quote }} . && rm -r "$PWD"
             creates: "{{ __support_archive }}"
           run_once: true

@@ -9,3 +9,4 @@ bugfixes:
   - replace_disk.yml, restore_data.yml - can be run again after their final test has failed.
   - preflight - names the unreachable proxy or source if a package can't be installed.
   - backup.yml, report.yml, restore.yml, support.yml - don't run sudo on the controller if ``ansible_become`` is set for all hosts.
+  - support.yml - creates the folder ``horaedb_cluster_support_dir``.

@@ -41,9 +41,9 @@ def test_a_playbook_reports_without_changes(operator, name, words):
 
 def test_the_report_and_the_support_archive_have_every_host(operator, machines, tmp_path):
     operator.done("report", extra={"horaedb_cluster_report_dir": str(tmp_path)})
-    operator.done("support", extra={"horaedb_cluster_support_dir": str(tmp_path)})
+    operator.done("support", extra={"horaedb_cluster_support_dir": str(tmp_path / "new folder")})
     page = (tmp_path / "defaultCluster.html").read_text()
-    with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as archive:
+    with tarfile.open(next(tmp_path.glob("new folder/*.tar.gz"))) as archive:
         assert all(host in page and "./%s.txt" % host in archive.getnames() for host in machines.addresses)
 
 
