@@ -1,6 +1,6 @@
 ---
 # Deploys a cluster on bare hosts, or applies a changed inventory to a running cluster.
-# A first deployment with the default variables only has hosts for preflight_and_lock.yml, converge.yml and verify.yml.
+# With default variables, a first deployment runs only preflight_and_lock.yml, converge.yml and verify.yml.
 
 # All hosts: role preflight
 - name: Run preflight and acquire the operation lock
@@ -11,7 +11,7 @@
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
-# Group horaemeta: roles horaemeta and shard_keeper. Group horaedb: roles meta_proxy and horaedb
+# Members: role horaemeta. Data nodes: roles meta_proxy and horaedb. Members again: role shard_keeper
 - name: Install and configure without restarting running daemons
   ansible.builtin.import_playbook: steps/converge.yml
 
@@ -31,6 +31,6 @@
 - name: Offer HTTPS and close former ports
   ansible.builtin.import_playbook: steps/finish_changes.yml
 
-# One host: role operation
+# All hosts: role operation
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml

@@ -1,7 +1,8 @@
 ---
-# On all hosts in parallel, because new members only wait for each other for a limited time. Running daemons aren't restarted here.
-# The first election of a new cluster takes 4 s or more, in which the other daemons are installed. Members that return with their data need a leader,
-# because later steps read the shard map.
+# Running daemons aren't restarted here. Each play runs on its hosts in parallel, because new members only wait for each other for a limited time.
+
+# A new cluster elects its first leader, in 4 s or more, while the data nodes are installed.
+# For members that already have data the play waits for the leader, because later steps read the shard map.
 - name: Install and configure the members
   hosts: horaemeta
   <<: &connection
@@ -23,6 +24,7 @@
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
+# HoraeDB accepts only one address of HoraeMeta. The proxy on its host forwards that address to the members.
 - name: Install and configure the data nodes
   hosts: horaedb
   <<: *connection
@@ -40,6 +42,7 @@
           ansible.builtin.import_role: {name: horaedb.cluster.horaedb, tasks_from: converge}
       rescue: *release_lock
 
+# The keeper moves HoraeMeta's leadership before HoraeMeta forgets the shards of a silent data node.
 - name: Install and configure the shard keepers
   hosts: horaemeta
   <<: *connection

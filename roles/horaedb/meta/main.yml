@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the horaedb.cluster authors
-  description: Installs HoraeDB, starts it, and restarts it without losing a shard
+  description: Installs and starts HoraeDB, and has an entry point that restarts it without losing a shard
   license: Apache-2.0
   min_ansible_version: "2.19"
   # Those of the lab, with which the tests run.

@@ -1,5 +1,5 @@
 ---
-# Stages HoraeDB's program, configuration and unit, and starts it unless it is running. A running process keeps its generation until its restart.
+# Installs HoraeDB's program, configuration and unit, and starts it unless it is running. A running process keeps its old files until its restart.
 # plugins/action/daemon.py fetches the binary and sends it to the host. There, plugins/module_utils/service/apply.py installs and starts it.
 - name: Apply HoraeDB's desired state
   horaedb.cluster.daemon:

@@ -1,4 +1,5 @@
 ---
+# The roles horaemeta and meta_proxy must have run before.
 - name: Run preflight
   ansible.builtin.include_role: {name: horaedb.cluster.preflight, tasks_from: for_role}
   vars: {__preflight_caller: horaedb}
@@ -9,5 +10,6 @@
 - name: Report a staged change
   horaedb.cluster.show:
     text: >-
-      {{ inventory_hostname }}: the change of HoraeDB is only staged. An import of horaedb.cluster.site applies it, unless --tags leaves it out.
+      {{ inventory_hostname }}: the change of HoraeDB is only staged. To apply it, end the playbook with an import of horaedb.cluster.site, and run it
+      without --tags.
   when: horaedb_result.stale | default(false)

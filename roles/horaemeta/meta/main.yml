@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the horaedb.cluster authors
-  description: Installs HoraeMeta, starts it, and restarts it without losing the quorum
+  description: Installs and starts HoraeMeta, and has an entry point that restarts it without losing the quorum
   license: Apache-2.0
   min_ansible_version: "2.19"
   # Those of the lab, with which the tests run.

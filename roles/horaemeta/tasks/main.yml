@@ -9,5 +9,6 @@
 - name: Report a staged change
   horaedb.cluster.show:
     text: >-
-      {{ inventory_hostname }}: the change of HoraeMeta is only staged. An import of horaedb.cluster.site applies it, unless --tags leaves it out.
+      {{ inventory_hostname }}: the change of HoraeMeta is only staged. To apply it, end the playbook with an import of horaedb.cluster.site, and run it
+      without --tags.
   when: horaemeta_result.stale | default(false)

@@ -7,7 +7,7 @@
   any_errors_fatal: true
   no_log: true
 
-- name: Check new hosts and values
+- name: Check the hosts and values that no earlier role has checked
   ansible.builtin.include_tasks: check.yml
   vars:
     __preflight_check: true

@@ -3,7 +3,7 @@
 shard_keeper_enabled: true
 # Seconds of a data node's silence after which the leadership is moved. HoraeMeta forgets it 10 s after its last heartbeat.
 shard_keeper_silence: 2.5
-# The same while a playbook holds the operation lock, with a single member, and for a data node that has recently caused a move.
+# Replaces shard_keeper_silence in three cases: a playbook holds the operation lock, the cluster has one member, or the node recently caused a move.
 shard_keeper_silence_locked: 6.0
 shard_keeper_port: 12380
 shard_keeper_package: python3
