@@ -16,3 +16,4 @@ bugfixes:
   - config_check, adopt.yml, repair.yml - read files with a byte order mark.
   - storage_check - recognizes mount points with letters outside ASCII.
   - adopt.yml, connection_check - name the remedy if sudo refuses to run their command.
+  - role preflight - doesn't blame the firewall for a name server that doesn't answer.

@@ -38,7 +38,6 @@ SMALL_PACKETS = "only small packets arrive"
 UNKNOWN_NAME = "the name can't be resolved"
 NOT_LOCAL = "no interface of this host has this address"
 OTHER_HOST = "the address belongs to "
-_UNRESOLVED = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
 
 
 def listen(host: str, ports: Dict[str, str], callers: Dict[str, List[str]], seconds: float) -> Dict[str, Any]:
@@ -188,14 +187,12 @@ def _test(host: str, target: str, address: str, port: int, held: Optional[bool])
             if held is False:
                 return ""
             reason = os.strerror(errno.ECONNREFUSED)
-        except socket.gaierror as error:
-            if error.errno in _UNRESOLVED:
-                return UNKNOWN_NAME
-            reason = str(error.strerror)
+        except socket.gaierror:
+            reason = UNKNOWN_NAME
         except OSError as error:
             reason = os.strerror(error.errno) if error.errno else str(error)
         time.sleep(PAUSE)
-    return NOT_LOCAL if target == host and not _is_local(address) else reason
+    return NOT_LOCAL if target == host and reason != UNKNOWN_NAME and not _is_local(address) else reason
 
 
 def _exchange(host: str, target: str, connection: socket.socket) -> str:

@@ -16,7 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import c
 Tested = Mapping[str, Mapping[str, Any]]
 _REMEDIES = {
     connection_probe.SMALL_PACKETS: "Set the same MTU on all interfaces of the path, or let ICMP pass.",
-    connection_probe.UNKNOWN_NAME: "Add the name to DNS or to /etc/hosts of those hosts.",
+    connection_probe.UNKNOWN_NAME: "Check that DNS answers on those hosts, and add the name to it or to their /etc/hosts.",
 }
 
 

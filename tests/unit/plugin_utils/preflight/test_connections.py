@@ -14,6 +14,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
@@ -90,6 +91,14 @@ def test_a_closed_port_fails_if_its_host_should_be_listening(topology: Topology)
     [node] = topology.nodes
     with socket.create_server(("0.0.0.0", node.grpc_port)):
         assert [bool(reason) for reason in connect(topology, "meta1", {}, topology.hosts)] == [False, True]
+
+
+@pytest.mark.parametrize("code", [socket.EAI_NONAME, socket.EAI_AGAIN])
+@pytest.mark.parametrize("caller", ["db1", "meta1"])
+def test_an_unknown_name_and_a_silent_name_server_are_not_blamed_on_the_firewall(monkeypatch: pytest.MonkeyPatch, code: int, caller: str) -> None:
+    monkeypatch.setattr(socket, "getaddrinfo", Mock(side_effect=socket.gaierror(code, "the resolver's text")))
+    monkeypatch.setattr(connection_probe, "_is_local", Mock(return_value=False))
+    assert connection_probe.connect(caller, [["meta1", "meta1.invalid", 2379, True]]) == [connection_probe.UNKNOWN_NAME]
 
 
 def test_a_new_listener_replaces_the_previous_one(topology: Topology) -> None:
