@@ -69,7 +69,7 @@ class Cluster:
     def leader(self) -> str:
         """Return the member that all members report as leader. Raise Refused if they disagree."""
         leaders = {get("%s/debug/leader" % self.api(host))["data"] for host in self.members}  # type: ignore[index]
-        hosts = [host for host, address in self.members.items() if leaders == {"http://%s:%d" % (address, self.client_port)}]
+        hosts = [host for host, address in self.members.items() if any(leaders == {"http://%s:%d" % (name, self.client_port)} for name in (address, host))]
         if len(hosts) != 1:
             raise Refused("the members don't agree who leads: %s" % leaders)
         return hosts[0]

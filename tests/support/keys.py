@@ -47,7 +47,7 @@ def _named_by(cluster: Cluster, address: str) -> str | None:
         url = str(get("http://%s:8080/debug/leader" % address, timeout=0.5)["data"])  # type: ignore[index]
     except (Refused, KeyError, TypeError):
         return None
-    return next((host for host, member_address in cluster.members.items() if url == "http://%s:2379" % member_address), None)
+    return next((host for host, member_address in cluster.members.items() if url in ("http://%s:2379" % member_address, "http://%s:2379" % host)), None)
 
 
 class Keys:
