@@ -61,6 +61,11 @@ EXAMPLES = r"""
         host: "{{ inventory_hostname }}"
         path: /var/backups/horaemeta-manual
         keep: 3
+      register: saved
+
+    - name: Show the number of keys
+      ansible.builtin.debug:
+        var: saved.key_count
 """
 
 RETURN = r"""
@@ -83,8 +88,8 @@ revision:
     - Revision of the member's database at the start of the snapshot. A member without connection to the others has a lower one. V(null) in check mode.
   returned: success
   type: int
-keys:
-  description: Number of keys in the snapshot. V(null) in check mode.
+key_count:
+  description: Number of keys in the snapshot. V(null) in check mode. Also returned as C(keys), which Jinja can only read as C(result['keys']).
   returned: success
   type: int
 removed:
@@ -126,7 +131,7 @@ def main() -> None:
     except ValueError as error:
         module.fail_json(**wrong_option(error))
     if module.check_mode:
-        module.exit_json(changed=True, snapshot=None, size=None, revision=None, keys=None, removed=[])
+        module.exit_json(changed=True, snapshot=None, size=None, revision=None, key_count=None, keys=None, removed=[])
     name = journal.now().strftime("%Y%m%dT%H%M%SZ.snapshot")
     try:
         etcd = Etcd(member.etcd, Client())
@@ -145,7 +150,7 @@ def main() -> None:
         snapshots.note(topology, snapshot, module.params["request_timeout"])
     except CallFailed as error:
         module.warn("the snapshot is complete, but horaedb.cluster.status won't show it: %s" % error)
-    module.exit_json(changed=True, snapshot=os.path.join(folder, name), size=size, revision=revision, keys=keys, removed=removed)
+    module.exit_json(changed=True, snapshot=os.path.join(folder, name), size=size, revision=revision, key_count=keys, keys=keys, removed=removed)
 
 
 if __name__ == "__main__":

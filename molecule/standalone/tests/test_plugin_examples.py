@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -26,5 +27,6 @@ def test_the_examples_of_the_supported_modules_run(inventory: Path, cluster: Clu
     # Ansible skips a play without hosts, and `debug` accepts an undefined variable.
     for text in ("The leader of defaultCluster is one.", "log.levle", "tested.storage.findings: []", "ready.assignment:", "leadership.leader: one"):
         assert text in run.output, run.output
+    assert re.search(r"saved.key_count: [1-9]", run.output), run.output
     assert "undefined" not in run.output.lower(), run.output
     cluster.assert_whole()

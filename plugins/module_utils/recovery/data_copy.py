@@ -8,6 +8,9 @@ With local storage, a node's disk has the only copy of its rows. HoraeDB must be
 links or copies the files; save() writes the archive while HoraeDB runs again.
 """
 
+# The procedures run without an AnsibleModule, so they can't use run_command.
+# pylint: disable=ansible-bad-function
+
 from __future__ import annotations
 
 import contextlib

@@ -7,6 +7,9 @@
 Most of a data node's data is in files that HoraeDB never changes. They are copied while it runs, so the downtime doesn't grow with them.
 """
 
+# The procedures run without an AnsibleModule, so they can't use run_command.
+# pylint: disable=ansible-bad-function
+
 from __future__ import annotations
 
 import contextlib
