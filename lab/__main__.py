@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Optional
 
-from lab import cleaning, demo, environment, hosts, image, network, recipe, reference, testing
+from lab import cleaning, demo, dockerd, environment, hosts, image, network, recipe, reference, testing
 from lab.console import LabError, announce, complain
 from lab.model import Lab, parse_hosts
 
@@ -19,6 +19,7 @@ INTERRUPTED = 130
 
 def _up(options: argparse.Namespace) -> None:
     lab_hosts = parse_hosts(options.host, options.without_python)
+    dockerd.ensure()
     hosts.up(Lab(options.name), lab_hosts, options.distro, options.inventory)
 
 

@@ -8,6 +8,7 @@ import pathlib
 
 import pytest
 
+from lab import __main__ as command_line
 from lab import dockerd, engine, hosts, keys, model, network, packages, recipe, watched
 from lab.console import LabError
 from lab.model import Lab
@@ -36,6 +37,14 @@ def test_a_host_is_reused_only_if_its_keys_exist(monkeypatch: pytest.MonkeyPatch
     assert not hosts._has_our_keys(lab, stopped)
     keys.ensure_key(lab.folder / "db1", "db1")
     assert hosts._has_our_keys(lab, stopped) and not hosts._has_our_keys(lab, unfinished)
+
+
+def test_up_starts_the_engine_before_it_creates_hosts(monkeypatch: pytest.MonkeyPatch) -> None:
+    calls = []
+    monkeypatch.setattr(dockerd, "ensure", lambda: calls.append("engine"))
+    monkeypatch.setattr(hosts, "up", lambda *_: calls.append("hosts"))
+    assert command_line.main(["up", "mine", "--host", "db1"]) == 0
+    assert calls == ["engine", "hosts"]
 
 
 def test_a_non_root_user_gets_the_command_to_raise_the_limit(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
