@@ -109,6 +109,8 @@ def test_status_shows_the_journal(operator: Operator, cluster: Cluster, keys: Ke
 
 def test_a_dead_host_is_reported_and_can_be_excluded(operator: Operator, cluster: Cluster, machines: Machines) -> None:
     """status.yml works although the host through which it reads the cluster is dead, and site.yml works without that host."""
+    # If the leader died, status.yml could run during the election and correctly report no leader.
+    cluster.move_leader("meta2")
     with machines.without_power("meta1"):
         run = operator.run("status")
         operator.done("site", "--limit", "!meta1")

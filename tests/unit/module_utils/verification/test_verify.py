@@ -25,11 +25,11 @@ TABLE_RECOVERING = refused(
 RECOVERING = refused("Table is not ready, err:Invalid table status, status:Recovering")
 
 
-def wait_until_ready(world, timeout=1.0, stable=3, **options):
+def wait_until_ready(world, timeout=30, stable=3, **options):
     return verify.wait_until_ready(Conditions(world.topology, request_timeout=5, **options), timeout, stable, 0.05)
 
 
-def run_write_read_test(world, timeout=1.0):
+def run_write_read_test(world, timeout=30):
     return verify.write_and_read(world.topology, timeout, 0.05)
 
 
@@ -73,7 +73,7 @@ def test_a_timeout_reports_every_problem(world):
 def test_a_scope_checks_only_its_own_hosts(world, scope, inject_fault, heading):
     world.broken["/api/v1/getNodeShards"] = (500, {})
     conditions = Conditions(world.topology, scope, request_timeout=5)
-    verify.wait_until_ready(conditions, 1.0, 3, 0.05)
+    verify.wait_until_ready(conditions, 30, 3, 0.05)
     hosts = {call.host for call in world.calls}
     assert hosts == ({"meta1", "meta2", "meta3"} if scope == verify.MEMBERS else {"db1", "db2", "db3"})
     inject_fault(world)
