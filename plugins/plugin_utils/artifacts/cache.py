@@ -50,7 +50,7 @@ def cache_dir(environ: Mapping[str, str]) -> pathlib.Path:
 
 
 def _is_writable(folder: pathlib.Path) -> bool:
-    # For root, access() also succeeds where no folder can be created, as in /proc.
+    # For root, access() also succeeds for /proc, which allows no new folder.
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError:
