@@ -73,7 +73,8 @@ def test_a_truncated_program_does_not_count_as_running() -> None:
     command = kills.AT_WORK.replace("--uid root", "--uid %d" % os.getuid())
 
     def reported_pids() -> set[int]:
-        output = subprocess.run(["sh", "-c", command], capture_output=True, text=True, check=True).stdout
+        # ps fails if the Python of another test has ended since pgrep.
+        output = subprocess.run(["sh", "-c", command], capture_output=True, text=True, check=False).stdout
         return {int(line.split()[0]) for line in output.splitlines()}
 
     with contextlib.ExitStack() as stack:
