@@ -17,7 +17,7 @@
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
-  # The repair restarts a data node, and only one may be down at a time.
+  # The repair would refuse while a data node with forgotten shards is down.
   when: not preflight_result.silent_nodes
 
 - name: Copy the data of each data node, one at a time

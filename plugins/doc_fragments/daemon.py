@@ -103,7 +103,7 @@ options:
       topology: {description: The cluster model., type: dict, required: true}
       host: {description: Inventory name of the data node's host., type: str, required: true}
       silent_after: {description: Seconds after the stop until the leadership is moved. By default it isn't moved., type: float}
-      in_step: {description: Stop the node shortly before a tick of HoraeMeta's scheduler., type: bool, default: false}
+      in_step: {description: "Deprecated and without effect, because the shards are opened on request.", type: bool}
   ready_timeout: {description: Seconds until the service must be ready., type: float, default: 60}
   rollback_timeout: {description: Seconds until the previous generation must be ready again after a rollback., type: float, default: 90}
   crashes: {description: Stop waiting after this number of crashes. V(0) waits for O(ready_timeout)., type: int, default: 3}

@@ -21,7 +21,7 @@ options:
   shards: {description: Shard to inventory host or node name. Overrides the assignment record., type: dict, default: {}}
   evidence: {description: "The shards with files on each host's disk, as inventory host to list of shards.", type: dict, default: {}}
   from_evidence: {description: "Use RV(proposal), if it is sure, for shards without a known data node.", type: bool, default: false}
-  timeout: {description: Seconds for the repair. A shard with a long WAL takes minutes to open., type: float, default: 300.0}
+  timeout: {description: Seconds for the repair., type: float, default: 300.0}
 """
 
 EXAMPLES = r"""
@@ -32,7 +32,7 @@ RETURN = r"""
 kind: {description: V(option) or V(repair.not_restored)., returned: failure, type: str}
 lost: {description: "Forgotten shards with a known data node, as shard to inventory host.", returned: success, type: dict}
 unplaced: {description: Forgotten shards that neither the assignment record nor O(shards) contains., returned: success, type: list, elements: int}
-restart: {description: "Hosts to restart first, because they still serve forgotten shards.", returned: success, type: list, elements: str}
+restart: {description: "Always empty, because a repair restarts no data node.", returned: success, type: list, elements: str}
 kept: {description: Inventory host to the shards that are still mapped to it., returned: success, type: dict}
 refusals: {description: "The reasons why no shard can be restored now, one sentence each, with the remedy.", returned: success, type: list, elements: str}
 dynamic_left: {description: Whether an interrupted repair left a static cluster dynamic., returned: success, type: bool}
@@ -51,8 +51,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import work_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import evidence, execute, rename
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan as repair_plan
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import NotRestored, Repair
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import NotRestored, Plan
 
 
 def parse_evidence(raw: dict) -> dict:
@@ -66,7 +66,7 @@ def result_fields(repair: Repair, plan: Plan, proposal) -> dict:
     return {
         "lost": {str(shard): host for shard, host in plan.lost.items()},
         "unplaced": list(plan.unplaced),
-        "restart": list(plan.restart),
+        "restart": [],
         "kept": {host: list(shards) for host, shards in plan.kept.items()},
         "refusals": list(plan.refusals),
         "dynamic_left": plan.dynamic_left,

@@ -1,4 +1,4 @@
-"""Tests of the repair against running daemons: forgotten shards return with their rows, and the cluster is static again."""
+"""Tests of the repair against running daemons: forgotten shards return with their rows."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 from stories.markers import uses_scenario
-from stories.repair import eight_of_eight, two_of_eight
+from stories.repair import eight_of_eight, single_member, two_of_eight
 
-REPAIR_SCENARIOS = [pytest.param(id=scenario.__name__, marks=uses_scenario(scenario)) for scenario in (two_of_eight, eight_of_eight)]
+REPAIR_SCENARIOS = [pytest.param(id=scenario.__name__, marks=uses_scenario(scenario)) for scenario in (two_of_eight, eight_of_eight, single_member)]
 
 
 @pytest.mark.parametrize((), REPAIR_SCENARIOS)
@@ -32,9 +32,8 @@ def test_an_interrupted_repair_is_completed_and_the_leader_is_moved(results: Any
 
 
 @uses_scenario(eight_of_eight)
-def test_nodes_that_still_serve_forgotten_shards_must_be_restarted_first(results: Any) -> None:
-    """The shard map only follows changes in a node's reports, and the reports of these nodes haven't changed."""
-    assert (results["lost"], results["restart"], results["restart afterwards"]) == (8, ("db1", "db2", "db3"), ())
+def test_the_history_of_the_shard_map_has_the_last_node_of_each_shard(results: Any) -> None:
+    assert results["lost"] == 8 and results["history"]
 
 
 @uses_scenario(eight_of_eight)

@@ -106,6 +106,7 @@ ALTERNATIVES: Mapping[str, object] = {
     "shard_keeper_enabled": Elsewhere("the other changes need the keepers", "molecule/hangs/tests/test_hangs.py"),
     "shard_keeper_silence": 2.6,
     "shard_keeper_silence_locked": 5.9,
+    "shard_keeper_repair": False,
     "shard_keeper_port": 12381,
     "shard_keeper_package": "another-python",
     "shard_keeper_executable": "/bin/python3",

@@ -30,9 +30,8 @@ BEFORE_A_MOVE, AFTER_A_MOVE = 0.4, 1.0
 # Failed reads of one table, at 5 a second, that a planned move may cost: 1 or 2 normally, 3 on a busy machine. Stopping the leader
 # without a move costs 20 or more.
 FAILED_READS_AT_A_MOVE = 5
-# Seconds for which a data node's tables are unavailable during a planned restart: it is stopped 3.5 s before a tick of HoraeMeta's scheduler. The rest
-# is for opening its shards and for the reader's delay.
-LONGEST_OUTAGE = 5.0
+# Seconds for which a data node's tables may be unavailable during a planned restart. Waiting for HoraeMeta's scheduler would take up to 5 s more.
+LONGEST_OUTAGE = 3.0
 _FIRST_TIME = 1651737067000
 
 

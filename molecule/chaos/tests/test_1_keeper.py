@@ -86,12 +86,12 @@ def test_an_absent_node_keeps_its_shards(
 
 @pytest.mark.parametrize("fault_name", [name for name, (_fault, hosts) in FAULTS.items() if hosts])
 def test_without_keepers_an_absent_node_loses_its_shards(
-    operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, fault_name: str
+    cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float, fault_name: str
 ) -> None:
-    """Control case: if the shards survived without the keepers, the tests above would prove nothing."""
+    """Control case: if the shards survived without the keepers, the tests above would prove nothing. The keepers restore them afterwards."""
     view, (fault, hosts) = cluster.assert_whole(30), FAULTS[fault_name]
     lost = {shard for shard, host in view.items() if host in hosts}
-    with load.phase("%s, for %g s without keepers, then `repair.yml`" % (fault_name, away)):
+    with load.phase("%s, for %g s without keepers, which then start" % (fault_name, away)):
         with machines.stopped(KEEPER, *cluster.members):
             with contextlib.ExitStack() as stack:
                 fault(stack, machines, cluster)
@@ -101,7 +101,7 @@ def test_without_keepers_an_absent_node_loses_its_shards(
             # Wait for a scheduler tick and heartbeats, to show that the shards don't return by themselves.
             pass_time(6)
             assert set(cluster.view()) == set(view) - lost
-        operator.done("repair")
+        until(cluster.problem, 60)
     assert cluster.assert_whole() == view
 
 
@@ -154,9 +154,8 @@ def test_a_disconnected_leader_drops_no_shards(
 def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
     """Control case: if the shards survived without the keepers, the test above would prove nothing."""
     view = cluster.assert_whole(30)
-    with load.phase("network outage of the leader, for %g s without keepers, then `repair.yml`" % away):
-        with machines.stopped(KEEPER, *cluster.members):
-            disconnect_leader_temporarily(cluster, keys, machines, view, away)
-            assert set(cluster.view()) < set(view)
+    with load.phase("network outage of the leader, for %g s without keepers, then `repair.yml`" % away), machines.stopped(KEEPER, *cluster.members):
+        disconnect_leader_temporarily(cluster, keys, machines, view, away)
+        assert set(cluster.view()) < set(view)
         operator.done("repair")
     assert cluster.assert_whole() == view

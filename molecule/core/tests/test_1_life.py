@@ -52,8 +52,8 @@ def test_a_restart_stops_one_host_at_a_time(operator, load, machines, running):
     with load.phase("`restart.yml`, all six hosts") as phase:
         operator.done("restart")
     assert restarted(before, running()) == set(machines.addresses)
-    # The scenario `operations` checks the limit itself. Here a slow machine may miss one tick of the scheduler.
-    phase.assert_one_at_a_time(2 * LONGEST_OUTAGE)
+    # The scenario `operations` checks the limit itself. Here the machine may be busy with other tests.
+    phase.assert_one_at_a_time(3 * LONGEST_OUTAGE)
 
 
 def test_an_upgrade_is_completed_after_its_controller_was_killed(operator, cluster, load, on, places, tmp_path):
@@ -94,8 +94,9 @@ def test_a_killed_leader_gets_a_successor(cluster, load, machines):
 
 def test_forgotten_shards_are_repaired(operator, cluster, load, machines):
     view = cluster.assert_whole()
-    with load.phase("`repair.yml`, the shards of one data node"):
-        with machines.stopped(KEEPER, *cluster.members), machines.stopped("horaedb", "db1"):
+    # The keepers would restore the shards themselves.
+    with load.phase("`repair.yml`, the shards of one data node"), machines.stopped(KEEPER, *cluster.members):
+        with machines.stopped("horaedb", "db1"):
             until(lambda: "the shards of db1 are still mapped" if "db1" in cluster.view().values() else None, 25)
         operator.done("repair")
     assert cluster.assert_whole() == view

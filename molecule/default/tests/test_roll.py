@@ -14,12 +14,10 @@ from typing import Any
 from conftest import Operator, Processes, secret_settings
 
 from tests.support.cluster import Cluster
+from tests.support.load import LONGEST_OUTAGE
 from tests.support.rows import Rows
 from tests.support.services import Restart, assert_in_turn, restarts
 from tests.support.traffic import Reader, Samples, get, too_long
-
-# A data node is stopped 3.5 s before a tick of HoraeMeta's scheduler. The rest is for opening its shards and for the reader's delay.
-LONGEST_OUTAGE = 5.0
 
 
 def restarted_processes(before: Processes, after: Processes) -> set[tuple[str, str]]:

@@ -27,12 +27,11 @@ def test_an_upgrade_killed_anywhere_is_completed(operator, cluster, load, on, pl
 
 
 def test_a_repair_killed_anywhere_is_resumed(operator, cluster, load, keys, machines, on, places):
-    """The cluster becomes static again, even if the run that made it dynamic was killed."""
     view = cluster.assert_whole()
     lost = {shard for shard, host in view.items() if host == "db1"}
-    with machines.stopped(KEEPER, *cluster.members), machines.stopped("horaedb", "db1"):
-        until(lambda: "the shards of db1 are still mapped" if lost & set(cluster.view()) else None, 25)
-    with load.phase("`repair.yml`, killed at every task"):
+    with load.phase("`repair.yml`, killed at every task"), machines.stopped(KEEPER, *cluster.members):
+        with machines.stopped("horaedb", "db1"):
+            until(lambda: "the shards of db1 are still mapped" if lost & set(cluster.view()) else None, 25)
         operator.killed_at_every_task("repair")
     assert cluster.assert_whole(30) == view and leftovers(on, places) == []
     assert keys.topology_type() == "static"

@@ -38,7 +38,7 @@ def test_all_six_hosts_are_restarted_one_at_a_time(
         operator.done("restart")
     assert_order(cluster, on, phase, leader, began)
     phase.assert_one_at_a_time(LONGEST_OUTAGE)
-    # The leadership moves only before the leader stops. The move also sets the times of the scheduler's ticks, from which each data node's stop is timed.
+    # The leadership moves only before the leader stops.
     phase.assert_moved(1, FAILED_READS_AT_A_MOVE)
     assert {place for place in restarted_processes(before, running()) if place[1] in ("horaemeta", "horaedb")} == {
         *((host, "horaemeta") for host in cluster.members if not hangs.CHANCE),

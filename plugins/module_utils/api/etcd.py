@@ -12,7 +12,7 @@ from __future__ import annotations
 import base64
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple, TypeVar
+from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Tuple, TypeVar
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
     AnyPlace,
@@ -176,6 +176,11 @@ class Etcd:
         put = {"request_put": {"key": _base64(key), "value": _base64(value), "lease": str(lease)}}
         return self._request("/v3/kv/txn", _if_unchanged(key, revision, put), lambda answer: answer.get("succeeded") is True)
 
+    def replace_many(self, key: str, revision: int, values: Mapping[str, bytes]) -> bool:
+        """Write all values in one transaction if `revision` was the last change of `key`. Return False otherwise."""
+        puts = [{"request_put": {"key": _base64(name), "value": base64.b64encode(value).decode()}} for name, value in values.items()]
+        return self._request("/v3/kv/txn", _if_unchanged(key, revision, *puts), lambda answer: answer.get("succeeded") is True)
+
     def change(self, key: str, transform: Callable[[Optional[str]], Optional[str]]) -> None:
         """Replace the value with the result of `transform(value)`; None keeps it. Start again if the value has changed in the meantime."""
         for _race in range(RACES):
@@ -304,10 +309,10 @@ def _stored_by_key(answer: Any) -> Dict[str, Stored]:
     return {base64.b64decode(entry["key"]).decode(): _parse_stored(entry) for entry in answer.get("kvs", [])}
 
 
-def _if_unchanged(key: str, revision: int, operation: Any) -> Any:
+def _if_unchanged(key: str, revision: int, *operations: Any) -> Any:
     return {
         "compare": [{"key": _base64(key), "target": "MOD", "result": "EQUAL", "mod_revision": str(revision)}],
-        "success": [operation],
+        "success": operations,
     }
 
 

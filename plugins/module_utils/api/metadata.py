@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from typing import Optional, Tuple
+from typing import Iterator, Optional, Tuple, Union
 
 
 def leader_key(root_path: str) -> str:
@@ -16,6 +16,11 @@ def leader_key(root_path: str) -> str:
 def map_version_key(root_path: str) -> str:
     """Return the key of the shard map's latest version, with a placeholder for the cluster ID."""
     return "%s/v1/cluster/%%020d/cluster_view/latest_version" % root_path
+
+
+def maps_prefix(root_path: str, cluster_id: int) -> str:
+    """Return the prefix of the shard map's versions, and of the key `latest_version`."""
+    return "%s/v1/cluster/%020d/cluster_view/" % (root_path, cluster_id)
 
 
 def nodes_prefix(root_path: str, cluster_id: int) -> str:
@@ -33,22 +38,41 @@ def leader_id(value: bytes) -> int:
 
 def number_field(value: bytes, field_number: int) -> Optional[int]:
     """Return an integer field of a protobuf message, or None if it can't be read."""
+    try:
+        return next((content for number, content in fields(value) if number == field_number and isinstance(content, int)), None)
+    except ValueError:
+        return None
+
+
+def fields(value: bytes) -> Iterator[Tuple[int, Union[int, bytes]]]:
+    """Yield the number and the content of each field of a protobuf message. Raises ValueError."""
     offset = 0
     try:
         while offset < len(value):
-            field, offset = varint(value, offset)
-            if field & 7 == 0:
-                number, offset = varint(value, offset)
-                if field >> 3 == field_number:
-                    return number
-            elif field & 7 == 2:
-                length, offset = varint(value, offset)
-                offset += length
+            tag, offset = varint(value, offset)
+            number, offset = varint(value, offset)
+            if tag & 7 == 0:
+                yield tag >> 3, number
+            elif tag & 7 == 2:
+                yield tag >> 3, value[offset : offset + number]
+                offset += number
             else:
-                return None
+                raise ValueError("field %d has the wire type %d" % (tag >> 3, tag & 7))
     except IndexError:
-        return None
-    return None
+        raise ValueError("the message ends too early") from None
+
+
+def encode_field(field_number: int, content: Union[int, bytes]) -> bytes:
+    """Return one field of a protobuf message. Like HoraeMeta, omit it if it is zero or empty."""
+    if not content:
+        return b""
+    if isinstance(content, int):
+        return _encode_varint(field_number << 3) + _encode_varint(content)
+    return _encode_varint(field_number << 3 | 2) + _encode_varint(len(content)) + content
+
+
+def _encode_varint(number: int) -> bytes:
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + _encode_varint(number >> 7)
 
 
 def varint(value: bytes, offset: int) -> Tuple[int, int]:

@@ -10,6 +10,7 @@ import contextlib
 from dataclasses import dataclass
 from typing import Callable, Iterable, List, Optional
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, EtcdMember
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import AnyPlace, BadAnswer, CallFailed, Client, TimedOut
@@ -63,8 +64,15 @@ def request_move(api: AnyPlace, etcd: AnyPlace, target: str, is_target: Callable
         Etcd(etcd, fallback).move_leader(entry.id)
 
 
-def revoke_leader_key(etcd: Etcd, lease: int) -> None:
-    """Delete the leader key by revoking its lease. A newer key has another lease and stays. Raises CallFailed."""
+def request_election(etcd: Etcd, root_path: str) -> None:
+    """Make a single member load its clusters again, without a restart. It serves until its lease would have ended, at most 10 s. Raises CallFailed."""
+    key = etcd.get(metadata.leader_key(root_path))
+    if key is not None:
+        revoke_lease(etcd, key.lease)
+
+
+def revoke_lease(etcd: Etcd, lease: int) -> None:
+    """Delete a key, such as the leader key, by revoking its lease. A newer key has another lease and stays. Raises CallFailed."""
     try:
         etcd.revoke(lease)
     except BadAnswer as error:

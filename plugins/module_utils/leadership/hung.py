@@ -114,7 +114,7 @@ def release_leader_key(topology: Topology, leader: Member, timeout: float) -> Op
     stored = etcd.get(metadata.leader_key(topology.root_path))
     if stored is None or not stored.lease or _is_key_of(stored.raw, leader):
         return None
-    handover.revoke_leader_key(etcd, stored.lease)
+    handover.revoke_lease(etcd, stored.lease)
     return next((member.host for member in topology.members if _is_key_of(stored.raw, member)), "a member that the inventory doesn't have")
 
 

@@ -7,10 +7,10 @@
 In a static cluster the leader permanently forgets the shards of a data node after 10 s without a heartbeat. A new leader only
 forgets data nodes that have sent a heartbeat to it, so the leadership is moved. The restart of a data node has these steps:
 
-1. RestartProtection.before_restart waits until the shard locks are renewed and a tick of the scheduler is near.
+1. RestartProtection.before_restart waits until the shard locks are renewed.
 2. Transaction (service/apply.py) restarts the unit.
 3. RestartProtection.move_leadership moves the leadership once if the data node is silent for too long.
-4. NodeShardsWait waits until the data node has its shards again, and calls step 3.
+4. NodeShardsWait opens the node's shards as soon as it answers, waits until they are Ready, and calls step 3.
 
 A single member can't hand over its leadership. In dynamic topology the leadership isn't moved either: the shards move to
 other data nodes and back, and these nodes are recorded, because they must be restarted later.
@@ -18,27 +18,24 @@ other data nodes and back, and these nodes are recorded, because they must be re
 
 from __future__ import annotations
 
-from typing import Any, Mapping, Optional, Sequence, Union
+from typing import Any, List, Mapping, Optional, Sequence, Union
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock, wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import heartbeats, shard_locks, transfer
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import shard_locks, transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.opening import Opener
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
 
-# Seconds. A data node that answers opens its shards at the scheduler's next tick (every 5 s), and moving the leadership would only
-# delay this. If its shards are missing for longer, its heartbeats may not arrive; with a heartbeat every 2 s, the first 8 s are safe.
+# Seconds. A data node that answers is about to open its shards, and moving the leadership would only delay this. If its shards are
+# missing for longer, its heartbeats may not arrive; with a heartbeat every 2 s, the first 8 s are safe.
 REGISTERED = 2.0
 
-# Seconds. Data nodes open their shards at the scheduler's ticks, every 5 s from the moment when the leader began to lead;
-# after a move of the leadership this took 5.2 s each time (measured). A node that is stopped this long before a tick has 3 s
-# to start. After a stop at a random moment, it waits up to 5 s more.
-BEFORE_TICK = 3.5
-# Seconds. A move takes less than a second, and an election in the meantime 4 to 6 s.
-IN_STEP = 16.0
 # Seconds. The shard keeper beside the next leader must notice the silent data node before this member leads, or it moves the
 # leadership again. It checks twice a second.
 SILENT = 1.2
@@ -49,45 +46,21 @@ SLOW_STOP = 4.0
 class RestartProtection:
     """Protection for the shards of a data node that is restarted.
 
-    silent_after: seconds of silence after which the leadership is moved once. A restart takes 3 to 5 s, so 4 s indicate a
+    silent_after: seconds of silence after which the leadership is moved once. A restart takes about a second, so 4 s indicate a
     slow one and leave enough time to look up the leader and send the request.
-
-    in_step: stop the node BEFORE_TICK seconds before a tick of the scheduler, which limits the outage. If the ticks aren't
-    known, the leadership is moved first, which costs one failed read. The ticks are then known for the next data nodes.
     """
 
-    def __init__(self, topology: Topology, host: str, silent_after: Optional[float] = None, in_step: bool = False) -> None:
+    def __init__(self, topology: Topology, host: str, silent_after: Optional[float] = None) -> None:
         """Raise ValueError if the host has no data node. Without silent_after the leadership isn't moved during the restart."""
         self._node = _node(topology, host)
-        can_move = _can_move(topology)
         self._topology = topology
-        self._silent_after = float(silent_after) if silent_after is not None and can_move else None
-        self._in_step = in_step and can_move
+        self._silent_after = float(silent_after) if silent_after is not None and _can_move(topology) else None
         self._move = transfer.Move(topology, transfer.anybody_else)
         self._takeover_recorded = False
 
     def before_restart(self, clock: Clock) -> None:
-        """Wait for the moment to stop the daemon. The restart continues even if the leadership can't be moved."""
+        """Wait for the moment to stop the daemon."""
         shard_locks.wait_until_renewed(self._topology, self._node, clock=clock)
-        if not self._in_step:
-            return
-        delay = self._until_tick(clock)
-        if delay is not None:
-            clock.sleep(delay)
-            return
-        move = transfer.Move(self._topology, transfer.anybody_else, planned=True, clock=clock)
-        moved = wait(move.poll, IN_STEP, 0.1, clock=clock).missing is None
-        # A renewal may have failed during the move.
-        shard_locks.wait_until_renewed(self._topology, self._node, clock=clock)
-        if moved and move.began is not None:
-            clock.sleep((move.began - BEFORE_TICK - clock.monotonic()) % heartbeats.TICK)
-
-    def _until_tick(self, clock: Clock) -> Optional[float]:
-        observation = transfer.observe_members(self._topology)
-        leader = self._topology.member(observation.leader or "")
-        if leader is None or checks.not_leading(observation) is not None:
-            return None
-        return heartbeats.until_tick(self._topology, leader, BEFORE_TICK, clock=clock)
 
     def move_leadership(self, elapsed: float, silent: bool) -> Optional[str]:
         """Try once to move the leadership if the data node is away for too long. Return what is missing, or None if there is nothing to do.
@@ -178,6 +151,7 @@ class NodeShardsWait:
         self._expect = [int(shard) for shard in expect]
         self._protection = protection
         self._cure = Cure(topology)
+        self._opener = Opener(topology.root_path, topology.cluster)
 
     def poll(self, elapsed: float) -> Optional[str]:
         observation = self._cure.mark_hung(observe(self._topology, nodes=[self._host], suspects=self._cure.suspects))
@@ -186,7 +160,8 @@ class NodeShardsWait:
             return cure_step
         node_problem = checks.node_problem(self._topology, observation, self._host)
         findings = [node_problem] if node_problem else checks.expected_problems(self._topology, observation, self._host, self._expect)
-        missing = "; ".join(problem.text for problem in findings) or None
+        obstacles = open_mapped_shards(self._topology, observation, self._opener, elapsed)
+        missing = "; ".join([*(problem.text for problem in findings), *obstacles]) or None
         if self._protection is None:
             return missing
         record_error = self._protection.note_owners(observation, self._expect, missing is None)
@@ -221,6 +196,21 @@ class StopProtection:
         shard_locks.release(self._topology, self._node)
 
 
+def open_mapped_shards(topology: Topology, observation: Observation, opener: Opener, now: float) -> List[str]:
+    """Request the shards that a static cluster maps to the observed data nodes, and that these don't list. Return the obstacles."""
+    leader = topology.member(observation.leader or "")
+    view = observation.cluster.view if observation.cluster else None
+    if not topology.static or leader is None or view is None:
+        return []
+    obstacles, client = [], Client()
+    for node in topology.nodes:
+        state = observation.node(node.host)
+        if state is not None and state.grpc and state.shards is not None:
+            absent = [shard for shard, names in sorted(view.items()) if names == (node.name,) and shard not in state.shards]
+            obstacles += opener.request(HoraeMeta(leader.api, client), Etcd(leader.etcd, client), node.name, absent, now)
+    return obstacles
+
+
 def until_ready(
     kind: str, protection: Optional[Mapping[str, Any]], topology: Mapping[str, Any], **fields: Any
 ) -> Union[LeaderWait, MemberWait, NodeWait, NodeShardsWait]:
@@ -238,7 +228,7 @@ def until_ready(
 def for_restart(protection: Mapping[str, Any]) -> RestartProtection:
     """Parse the module's `protection` option for a restart. Raises ValueError with a message for operators."""
     try:
-        return RestartProtection(**{**protection, "topology": Topology.from_dict(protection["topology"])})
+        return RestartProtection(Topology.from_dict(protection["topology"]), protection["host"], protection.get("silent_after"))
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise ValueError("the protection is wrong: %s" % error) from None
 

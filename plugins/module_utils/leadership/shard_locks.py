@@ -59,16 +59,16 @@ class ShardLock:
         return -ROUNDING <= self.left - self.granted * LATE_TRY <= seconds
 
 
-def read_lock(etcd: Etcd, topology: Topology, shard: int) -> Optional[ShardLock]:
+def read_lock(etcd: Etcd, root_path: str, cluster: str, shard: int) -> Optional[ShardLock]:
     """Return the lock of a shard, or None if it has none. Raises CallFailed."""
-    stored = etcd.get("%s%020d" % (_prefix(topology), shard))
+    stored = etcd.get("%s%020d" % (_prefix(root_path, cluster), shard))
     return _lock(etcd, stored.raw, stored.lease) if stored and stored.lease else None
 
 
 def locks_of(etcd: Etcd, topology: Topology, *nodes: Node) -> Iterator[Tuple[str, ShardLock]]:
     """Yield key and lock for all locks of these data nodes. Raises CallFailed."""
     holders = {node.name for node in nodes}
-    for key, stored in etcd.range(_prefix(topology)).items():
+    for key, stored in etcd.range(_prefix(topology.root_path, topology.cluster)).items():
         if stored.lease and lock_holder(stored.raw) in holders:
             yield key, _lock(etcd, stored.raw, stored.lease)
 
@@ -127,8 +127,8 @@ def lock_holder(value: bytes) -> str:
     return name.decode(errors="replace") if value[:1] == b"\n" and len(name) == length else ""
 
 
-def _prefix(topology: Topology) -> str:
-    return "%s/%s/shards/" % (topology.root_path, topology.cluster)
+def _prefix(root_path: str, cluster: str) -> str:
+    return "%s/%s/shards/" % (root_path, cluster)
 
 
 def _lock(etcd: Etcd, value: bytes, lease: int) -> ShardLock:

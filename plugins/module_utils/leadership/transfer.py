@@ -123,7 +123,7 @@ class Move:
     ) -> None:
         """Prepare the move. stopping: a host whose member is about to be stopped, which must not cost the quorum.
 
-        planned: wait for a gap between heartbeats, and record when the new leader began to lead.
+        planned: wait for a gap between heartbeats.
         """
         self._topology = topology
         self._may_lead = may_lead
@@ -131,8 +131,6 @@ class Move:
         self._stopping = stopping
         self._planned = planned
         self._clock = clock
-        # When the new leader began to lead, by this process's clock; None if no move was requested.
-        self.began: Optional[float] = None
         self._cure = Cure(topology, timeout)
         self.before: Optional[str] = None
         self.leader: Optional[str] = None
@@ -185,10 +183,7 @@ class Move:
         if observation.leader is None:
             return no_leader_reason(self._topology, observation)
         if self._may_lead(observation.leader, first_leader):
-            missing = checks.not_leading(observation) or self._still_followed(observation)
-            if missing is None:
-                self._record_start(observation.leader)
-            return missing
+            return checks.not_leading(observation) or self._still_followed(observation)
         return self._request_move(observation, first_leader)
 
     def _still_followed(self, observation: Observation) -> Optional[str]:
@@ -197,12 +192,6 @@ class Move:
             member.host for member in observation.members if member.voting and member.host != self._stopping and member.leader == self._stopping
         ]
         return "%s still forward requests to %s" % (" and ".join(followers), self._stopping) if self._stopping and followers else None
-
-    def _record_start(self, host: str) -> None:
-        leader = self._topology.member(host)
-        # If the leadership moved because of a hang, the time of the move isn't known.
-        if self._planned and leader is not None and self.began is not None and not self.cure_steps:
-            heartbeats.remember(self._topology, leader, self.began, self._timeout, self._clock)
 
     def _request_move(self, observation: Observation, first_leader: str) -> str:
         leader = self._topology.member(observation.leader or "")
@@ -213,7 +202,6 @@ class Move:
         if self._planned:
             heartbeats.wait_for_gap(self._topology, leader, self._timeout, self._clock)
         try:
-            self.began = self._clock.monotonic()
             request_transfer(leader, target, self._timeout)
         except CallFailed as error:
             return "%s couldn't hand its leadership to %s: %s" % (leader.host, target.host, error)

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Restore the shards that HoraeMeta has forgotten: plan_repair on one host, restart_for_repair on the data nodes that it names, then restore_shards.
+"""Restore the shards that HoraeMeta has forgotten: plan_repair, then restore_shards, both on one host.
 
 assignment: the operator's file. disks: the shards found on each data node. from_evidence: accept a proposal from the disks if it has no doubt.
 """
@@ -16,8 +16,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import SILENT_AFTER
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import work_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import evidence, plan
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.dynamic_window import NotRestored
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import NotRestored
 
 # Inventory host -> shards
 Shards = Optional[Mapping[str, Sequence[int]]]
@@ -34,12 +34,11 @@ def plan_repair(context: Context, assignment: Shards = None, disks: Shards = Non
             repair.end_interrupted()
     if planned.plan.refusals:
         raise NotRestored(_refusal(planned))
-    remaining = repair.plan()[1]
-    return {"lost": sorted(remaining.lost), "restart": list(remaining.restart), "disks": disks}
+    return {"lost": sorted(repair.plan()[1].lost), "restart": [], "disks": disks}
 
 
 def restart_for_repair(context: Context) -> None:
-    """Restart a data node that still serves forgotten shards, because the shard map only follows a change in its reports."""
+    """Restart a data node with the shards that are still mapped to it. Only playbooks that were written for release 0.5.0 call this."""
     context.renew_lock("restart HoraeDB on %s, which holds forgotten shards" % context.host)
     ready = context.serves(mapped_shards(context))
     context.horaedb.restart_unchanged(ready=ready, protection=context.shard_protection(silent_after=SILENT_AFTER))

@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
-# Seconds of silence after which the leadership moves. A restart takes 3 to 5 s, and HoraeMeta forgets a node after 10 s.
+# Seconds of silence after which the leadership moves. A restart takes about a second, and HoraeMeta forgets a node after 10 s.
 SILENT_AFTER = 4
 
 
@@ -38,9 +38,8 @@ def restart_data_node(context: Context, force: bool = False) -> None:
         restart_member_if_single(context)
     context.horaedb.restart(
         force=force,
-        # Wait until the shard locks are renewed, and stop 3.5 s before a tick of the scheduler, which limits the outage.
-        # Move the leadership if the node stays silent (leadership/restart.py).
-        protection=context.shard_protection(in_step=True, silent_after=SILENT_AFTER),
+        # Wait until the shard locks are renewed. Move the leadership if the node stays silent (leadership/restart.py).
+        protection=context.shard_protection(silent_after=SILENT_AFTER),
         # Return to the previous generation unless the node serves the same shards again.
         ready=context.serves(shards),
     )

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The journal: one entry for each run of a playbook that changes the cluster.
+"""The journal: one entry for each run of a playbook that changes the cluster, and for each repair by a shard keeper.
 
 The entries are in the cluster's etcd, so all controllers see the same journal, and each snapshot contains it. They contain versions and
 digests, never a configuration.
@@ -176,6 +176,12 @@ class Journal:
 
     def _key(self, operation: Operation) -> str:
         return key(self._topology.cluster, operation)
+
+
+def append(etcd: Etcd, cluster: str, entry: JournalEntry) -> None:
+    """Add a finished entry without the operation lock, and delete the oldest entries beyond KEPT. Raises CallFailed."""
+    name = key(cluster, entry.operation)
+    etcd.put_and_delete(name, entry.to_json(), [obsolete for obsolete in sorted({*etcd.range(prefix(cluster)), name})[:-KEPT] if obsolete != name])
 
 
 def _parse(text: str) -> Optional[JournalEntry]:

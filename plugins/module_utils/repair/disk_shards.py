@@ -108,14 +108,20 @@ def tables(topology: Topology, observation: Observation, shards: Sequence[int], 
 
 
 def propose(
-    topology: Topology, observation: Observation, shards: Sequence[int], evidence: Evidence, table_counts: Optional[Mapping[int, int]] = None
+    topology: Topology,
+    observation: Observation,
+    shards: Sequence[int],
+    evidence: Evidence,
+    table_counts: Optional[Mapping[int, int]] = None,
+    history: Optional[Mapping[int, str]] = None,
 ) -> Proposal:
     """Propose a data node for each lost shard. table_counts: shard -> number of its tables; a shard without tables can go to any node.
+    history: shard -> inventory host that had it last in HoraeMeta's shard map. It is proposed if the files don't name one host.
 
     The proposal is only sure if every data node was checked, each shard was found on exactly one of them, and the files of the
     mapped shards are on their nodes. Otherwise shards have moved before, and some files may be outdated.
     """
-    return _Proposer(topology, observation, evidence, table_counts or {}).propose(shards)
+    return _Proposer(topology, observation, evidence, table_counts or {}, history or {}).propose(shards)
 
 
 def misplaced(assignment: Mapping[int, str], evidence: Evidence) -> Tuple[str, ...]:
@@ -130,11 +136,12 @@ def misplaced(assignment: Mapping[int, str], evidence: Evidence) -> Tuple[str, .
 
 
 class _Proposer:
-    def __init__(self, topology: Topology, observation: Observation, evidence: Evidence, table_counts: Mapping[int, int]) -> None:
+    def __init__(self, topology: Topology, observation: Observation, evidence: Evidence, table_counts: Mapping[int, int], history: Mapping[int, str]) -> None:
         self._topology = topology
         self._nodes = observation.nodes
         self._view = (observation.cluster.view if observation.cluster else None) or {}
         self._table_counts = table_counts
+        self._history = history
         self._hosts_with_files: Dict[int, List[str]] = {}
         for host, numbers in sorted(evidence.items()):
             for number in numbers:
@@ -149,6 +156,9 @@ class _Proposer:
         without_files = [shard for shard in unreported if not self._place_by_files(shard)]
         for shard in without_files:
             self._place_without_files(shard)
+        for shard in (shard for shard in shards if shard in self._history):
+            self._places.setdefault(shard, self._history[shard])
+            self._reasons.append("shard %d: the history of the shard map has it last on %s" % (shard, self._history[shard]))
         if unreported:
             self._doubts += self._gaps()
             self._doubts += self._contradictions()
@@ -176,8 +186,8 @@ class _Proposer:
 
     def _place_without_files(self, shard: int) -> None:
         if self._table_counts.get(shard) == 0:
-            host = self._places[shard] = self._least_loaded_host()
-            self._reasons.append("shard %d: it has no tables and no files, so any data node can take it; %s has the fewest shards" % (shard, host))
+            host = self._places[shard] = self._history.get(shard) or self._least_loaded_host()
+            self._reasons.append("shard %d: it has no tables and no files, so %s can take it" % (shard, host))
         elif shard in self._table_counts:
             self._doubts.append("shard %d: it has %d tables, but no host has files of it" % (shard, self._table_counts[shard]))
         else:

@@ -2,17 +2,18 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Plan a repair with the shards that were found on the data nodes' disks."""
+"""Plan a repair without an assignment record: from the history of the shard map, and the shards on the data nodes' disks."""
 
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Callable, List, Mapping, NamedTuple, Optional, Sequence
+from typing import Callable, Dict, List, Mapping, NamedTuple, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.shard_map import MapRefused
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards, static
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import Plan, parse_assignment
 
@@ -27,7 +28,7 @@ class Planned(NamedTuple):
 
 
 def plan(repair: Repair, disks: Mapping[str, Sequence[int]], accept_proposal: bool, warn: Callable[[str], None]) -> Planned:
-    """Plan the repair. With accept_proposal, a proposal without doubt becomes a part of the plan and of `repair`."""
+    """Plan the repair. A proposal without doubt becomes a part of the plan and of `repair` if the history confirms it, or with accept_proposal."""
     cluster, planned = repair.plan()
     proposal = None
     if planned.unplaced:
@@ -36,12 +37,24 @@ def plan(repair: Repair, disks: Mapping[str, Sequence[int]], accept_proposal: bo
         except CallFailed as error:
             warn("the tables of the shards can't be read: %s" % error)
             tables = {}
-        proposal = disk_shards.propose(repair.topology, cluster, planned.unplaced, disks, tables)
-        if proposal.sure and accept_proposal:
+        history = _read_history(repair, cluster, warn)
+        proposal = disk_shards.propose(repair.topology, cluster, planned.unplaced, disks, tables, history)
+        if proposal.sure and (accept_proposal or proposal.shards.items() <= history.items()):
             repair.requested = {**repair.requested, **parse_assignment(repair.topology, proposal.shards)}
             cluster, planned = repair.plan()
     misplaced = disk_shards.misplaced({shard: host for shard, host in planned.lost.items() if shard in repair.requested}, disks)
     return Planned(cluster, replace(planned, refusals=(*planned.refusals, *misplaced)), proposal, misplaced)
+
+
+def _read_history(repair: Repair, cluster: Observation, warn: Callable[[str], None]) -> Dict[int, str]:
+    """Return shard -> inventory host of its last data node."""
+    try:
+        owners = static.stored_maps(repair.topology, cluster, repair.request_timeout).last_owners()
+    except (CallFailed, MapRefused) as error:
+        warn("the history of the shard map can't be read: %s" % error)
+        return {}
+    hosts = {node.name: node.host for node in repair.topology.nodes}
+    return {shard: hosts[name] for shard, name in owners.items() if name in hosts}
 
 
 def describe(topology: Topology, planned: Plan, proposal: Optional[disk_shards.Proposal]) -> List[str]:

@@ -14,6 +14,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import READY, ClusterStatus, Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import transfer
@@ -26,12 +27,18 @@ PLAYBOOK = "ansible-playbook horaedb.cluster.repair"
 Places = Mapping[int, str]
 
 
+class NotRestored(Failure):
+    """The shards couldn't be restored. The text contains the reason and the remedy."""
+
+    kind = "repair.not_restored"
+
+
 @dataclass(frozen=True)
 class Plan:
-    """A repair plan. `wanted`: shard -> node name, for every shard whose node is known. `lost` and `restart` contain inventory hosts.
+    """A repair plan. `wanted`: shard -> node name, for every shard whose node is known. `lost` contains inventory hosts.
 
     unplaced: lost shards whose data node is unknown. kept: host -> shards that are still mapped to it.
-    dynamic_left: an interrupted repair left the topology type of a static cluster as dynamic.
+    dynamic_left: an interrupted repair of an earlier release left the topology type of a static cluster as dynamic.
     known: all sources of the plan could be read.
     """
 
@@ -39,7 +46,6 @@ class Plan:
     wanted: Places
     lost: Mapping[int, str]
     unplaced: Tuple[int, ...] = ()
-    restart: Tuple[str, ...] = ()
     kept: Mapping[str, Tuple[int, ...]] = field(default_factory=dict)
     refusals: Tuple[str, ...] = ()
     dynamic_left: bool = False
@@ -54,10 +60,6 @@ class Plan:
         text = []
         if self.dynamic_left:
             text.append("an interrupted repair left the topology type dynamic; it is set back to static first")
-        for host in self.restart:
-            text.append(
-                "HoraeDB on %s is restarted: it still serves shards that HoraeMeta has forgotten, and the shard map only follows a change" % host
-            )
         for host, shards in _by_place(self.lost):
             text.append(_describe_restore(self.topology_type, topology.node(host), host, shards))
         if self.unplaced:
@@ -145,13 +147,11 @@ class _StaticPlanner:
         refusals = list(self._misplaced(places))
         if lost or unplaced or is_left_dynamic:
             refusals = [*self._member_problems(), *refusals, *self._unplaced(unplaced), *self._target_problems(placed), *self._conflicting_owners(placed)]
-        holders = {node.host for node in self.topology.nodes for shard in self._reported_shards(node) if placed.get(shard) == node.name}
         return Plan(
             "static",
             places,
             lost,
             unplaced,
-            tuple(node.host for node in self.topology.nodes if node.host in holders),
             {node.host: tuple(sorted(shard for shard, name in view.items() if name == node.name)) for node in self.topology.nodes},
             tuple(refusals),
             is_left_dynamic,
@@ -166,9 +166,9 @@ class _StaticPlanner:
         return (state.shards if state else None) or {}
 
     def _member_problems(self) -> Iterator[str]:
-        """Require healthy members: a change of leader while the type is dynamic would move shards away from their data."""
-        for problem in checks.member_problems(self.topology, self.observation):
-            yield "not all members are healthy: %s" % problem
+        """Require a member that can take over, because only a new leader loads the written map."""
+        if len(self.topology.members) > 1 and not transfer.successor(self.topology, self.observation, transfer.anybody_else, self.observation.leader or ""):
+            yield transfer.no_successor_reason(self.topology, self.observation)
 
     def _misplaced(self, places: Places) -> Iterator[str]:
         leader = self.topology.member(self.observation.leader or "")

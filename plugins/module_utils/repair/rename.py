@@ -5,8 +5,7 @@
 """Rename a static data node. Its address and gRPC port are its name in HoraeMeta.
 
 HoraeMeta treats the renamed node as a new one. While the node is stopped, its shards are removed from the shard map. Then they are forgotten shards, which a
-repair restores under the new name (execute.py). With real daemons the tables are unavailable for 2.5 s, because the stop also revokes the shard locks;
-without that, for 31 s.
+repair restores under the new name (static.py). The stop also revokes the shard locks, which would keep the tables unavailable for 31 s.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.dynamic_window import NotRestored
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import NotRestored
 
 # Seconds for an election to end.
 SETTLE = 20.0

@@ -79,7 +79,7 @@ def argument_spec() -> Dict[str, Any]:
                 "topology": {"type": "dict", "required": True},
                 "host": required,
                 "silent_after": {"type": "float"},
-                "in_step": {"type": "bool", "default": False},
+                "in_step": {"type": "bool"},
             },
         },
         "ready_timeout": {"type": "float", "default": 60},

@@ -29,9 +29,13 @@ FORMER_NAMES = {
 
 def warn_former(former: str, current: str) -> None:
     """Show a deprecation warning. Ansible shows the same warning once."""
+    _warn("%s was renamed. Use %s." % (former, current))
+
+
+def _warn(text: str) -> None:
     # Without a version, because former names are never removed.
     # pylint: disable-next=ansible-deprecated-no-version
-    Display().deprecated("%s was renamed. Use %s." % (former, current), collection_name="horaedb.cluster")
+    Display().deprecated(text, collection_name="horaedb.cluster")
 
 
 def with_current_names(variables: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -47,6 +51,8 @@ def with_current_names(variables: Mapping[str, Any]) -> Mapping[str, Any]:
 def daemon_options(options: Mapping[str, Any]) -> dict[str, Any]:
     """Return the options of the module `daemon`, with the protection of a data node in `protection`. It was in `ready` before."""
     ready = options.get("ready")
+    if any(isinstance(value, Mapping) and value.get("in_step") for value in (ready, options.get("protection"))):
+        _warn("The option in_step of horaedb.cluster.daemon has no effect, because a data node's shards are opened on request. Remove it.")
     if not isinstance(ready, Mapping) or not (ready.get("kind") == "away" or {"protect_after", "in_step"} & set(ready)):
         return dict(options)
     warn_former("The protection in the option ready of horaedb.cluster.daemon", "the option protection")

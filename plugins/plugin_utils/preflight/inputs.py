@@ -43,7 +43,7 @@ INPUTS: dict[str, dict[str, Any]] = {
         "description": "downtime.yml: time limit of the reboot or the command in seconds, 600 by default. "
         "backup_data.yml, restore_data.yml and move.yml: time limit of each copy in seconds, 3600 by default.",
     },
-    "horaedb_repair": {"type": "bool", "description": "False: only repair.yml restores shards that HoraeMeta has forgotten."},
+    "horaedb_repair": {"type": "bool", "description": "False: no playbook but repair.yml restores forgotten shards. See also shard_keeper_repair."},
     "horaedb_repair_from_evidence": {"type": "bool", "description": "repair.yml: accept the assignment that was derived from the data on the disks."},
     "horaedb_assignment_file": {"type": "path", "description": "repair.yml: JSON file with the inventory host of each shard, if there is no record of them."},
     "horaemeta_replace": {

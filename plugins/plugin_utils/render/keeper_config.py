@@ -42,7 +42,7 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
     """Return the options of the module `daemon` for the keeper on a member's host: `configs`, `files`, `links` and `environment`.
 
     `config` is the content of keeper.json.
-    `spec`: port, silence, silence_locked, user, state_dir, log_dir. Raises ValueError if the host has no member.
+    `spec`: port, silence, silence_locked, user, state_dir, log_dir, and optionally repair. Raises ValueError if the host has no member.
     """
     member = topology.member(host)
     if member is None:
@@ -65,6 +65,7 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
         "cures_prefix": cures.prefix(topology.cluster),
         "silence": silence,
         "silence_locked": silence_locked,
+        "repair": bool(spec.get("repair", True)),
         "unmapped": UNMAPPED,
         "pause": PAUSE,
         "interval": INTERVAL,

@@ -5,6 +5,7 @@ shard_keeper_enabled: true
 shard_keeper_silence: 2.5
 # Replaces shard_keeper_silence in three cases: a playbook holds the operation lock, the cluster has one member, or the node recently caused a move.
 shard_keeper_silence_locked: 6.0
+shard_keeper_repair: true
 shard_keeper_port: 12380
 shard_keeper_package: python3
 shard_keeper_executable: /usr/bin/python3

@@ -75,6 +75,7 @@ class Settings:
     addresses_file: str
     restart_file: str
     kill_file: str
+    repair: bool = True
 
     @classmethod
     def read(cls, text: str) -> Settings:
@@ -144,6 +145,8 @@ class OwnState:
     latency: float = 0.0
     key: Optional[LeaderKey] = None
     heartbeats: Mapping[str, int] = field(default_factory=dict)
+    cluster_id: int = 0
+    shard_total: int = 0
 
     @property
     def leads_etcd(self) -> bool:
@@ -357,7 +360,7 @@ class Keeper:
             return Decision(IDLE, "HoraeMeta has no cluster %s yet" % settings.cluster, "cluster")
         if own.topology_type != settings.topology_type:
             details = (settings.cluster, own.topology_type, settings.topology_type)
-            return Decision(IDLE, "cluster %s has %s topology, but this keeper is configured for %s: a repair may be running" % details, "type")
+            return Decision(IDLE, "cluster %s has %s topology, but this keeper is configured for %s: a repair may have been interrupted" % details, "type")
         if self._took_over is None:
             # A leadership that is older than this process doesn't have to wait.
             self._took_over = now if self._since is not None else now - settings.pause
@@ -419,6 +422,14 @@ class Keeper:
             return Decision(IDLE, "%s, and no other member is healthy, voting and in sync" % due.reason, "no target " + due.identity)
         target = min(targets, key=lambda name: self._targets_failed.get(name, 0))
         return Decision(MOVE, "%s: moving the leadership to %s" % (due.reason, target), due.identity, target)
+
+    def has_new_leader(self, now: float) -> bool:
+        """Return whether the last election was so recent that the leadership shouldn't move."""
+        return self._took_over is None or now - self._took_over < self._settings.pause
+
+    def watched_state(self) -> Optional[OwnState]:
+        """Return the state of this host's member if it is a working leader and no data node needs protection."""
+        return self._own if self.decision.action == WATCH and self.is_leading() else None
 
     def targets(self, now: float, own: OwnState) -> List[str]:
         """Return the other members that can take over from this host's member."""

@@ -65,11 +65,15 @@ def read_own(settings: Settings, heartbeats: bool = False) -> OwnState:
     stored_version = etcd.get(metadata.map_version_key(settings.root_path) % cluster.id)
     version, view = HoraeMeta(member.api, client).shard_map(settings.cluster)
     prefix = metadata.nodes_prefix(settings.root_path, cluster.id)
+    # A single member without its leader key is about to be elected again, and then loads the map that a repair has written.
+    reloads = own.key is None and not settings.others
     return replace(
         own,
+        cluster_id=cluster.id,
+        shard_total=cluster.shard_total,
         topology_type=cluster.topology_type,
         view={shard: nodes for shard, nodes in view.items() if nodes},
-        behind=max(0, int(stored_version.value) - version) if stored_version else 0,
+        behind=max(0, int(stored_version.value) - version) if stored_version and not reloads else 0,
         heartbeats={name[len(prefix) :]: record.revision for name, record in etcd.range(prefix).items()} if heartbeats else {},
     )
 

@@ -131,7 +131,7 @@ def move_leadership(settings: Settings, target: str) -> None:
 
 def revoke(settings: Settings, lease: int) -> str:
     """Revoke the leader key's lease. Return why it failed, or an empty text."""
-    return _failure_of(lambda: handover.revoke_leader_key(Etcd(settings.member.etcd, Client(2 * settings.timeout)), lease))
+    return _failure_of(lambda: handover.revoke_lease(Etcd(settings.member.etcd, Client(2 * settings.timeout)), lease))
 
 
 def update_record(settings: Settings, record: Record) -> str:

@@ -10,8 +10,9 @@ member, and the node can be away for any time.
 A new leader may also hang permanently, or not notice that it leads. If this host's member hangs, the keeper moves the leadership and kills the
 member. If the leader key names a member that can't lead, the keeper revokes its lease.
 
-keeper_decisions.py and leader_watch.py decide, keeper_reading.py polls, leader_cure.py acts, places.py stores the daemons' addresses, and this file
-contains the service. It needs only Python 3.8: plugin_utils/render/keeper_program.py installs the imported module_utils beside it.
+keeper_decisions.py and leader_watch.py decide, keeper_reading.py polls, leader_cure.py acts, shard_repair.py opens and restores shards, places.py stores
+the daemons' addresses, and this file contains the service. It needs only Python 3.8: plugin_utils/render/keeper_program.py installs the imported
+module_utils beside it.
 """
 
 from __future__ import annotations
@@ -28,11 +29,12 @@ from functools import partial
 from typing import Any, Callable, Dict, List, Optional, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Unreachable
-from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, WATCH, Decision, Keeper, Member, OwnState, Settings
+from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, STATIC, WATCH, Decision, Keeper, Member, OwnState, Settings
 from keeper_reading import read_other, read_own, read_ready_shards
 from leader_cure import Outcome, cure, move_leadership, request_unit, revoke, update_record
 from leader_watch import CURE, FENCE, HUNG, LEFT, NOTHING, RECORD, REVOKE, LeaderWatch, Order
 from places import Places
+from shard_repair import ShardRepair
 
 METRICS_INTERVAL = 5.0
 # Name of the thread that checks this host's member. Data nodes and members have no spaces in their names.
@@ -129,6 +131,8 @@ class Watch:
         self._keeper = Keeper(settings, time.monotonic(), 60.0 if dry else SETTLE)
         self._leadership = LeaderWatch(settings, time.monotonic())
         self._places = Places(settings)
+        self._repair = ShardRepair(settings, self.log.write)
+        self._shard_problems = ""
         self._polled: Set[str] = set()
         self._written = time.monotonic() - METRICS_INTERVAL
 
@@ -136,6 +140,8 @@ class Watch:
         jobs: List[Tuple[str, Callable[[], None]]] = [(OWN, self._poll_own)]
         jobs += [(name, partial(self._poll_node, name)) for name in self.settings.nodes]
         jobs += [(member.name, partial(self._poll_other, member)) for member in self.settings.others]
+        if self.settings.topology_type == STATIC and not self._dry and not self._once:
+            jobs.append(("the shard map", self._repair_shards))
         for name, job in jobs:
             threading.Thread(target=self._poll, args=(name, job), daemon=True).start()
 
@@ -235,6 +241,16 @@ class Watch:
         with self._lock:
             self._keeper.other(member.name, state)
 
+    def _repair_shards(self) -> None:
+        """Open and restore shards. A playbook that holds the operation lock does this itself, and may have unmapped shards on purpose."""
+        with self._lock:
+            now, own = time.monotonic(), self._keeper.watched_state()
+            ready = {name: node.ready for name, node in self._keeper.nodes.items() if node.answered is not None and node.failing is None}
+            targets = None if own is None or self._keeper.has_new_leader(now) else self._keeper.targets(now, own)
+        problems = [] if own is None or own.locked else [self._repair.open_mapped(own, ready), self._repair.restore_forgotten(own, ready, targets)]
+        self._shard_problems = "; ".join(filter(None, problems))
+        self.log.change("shards", self._shard_problems, self._shard_problems)
+
     def step(self) -> None:
         with self._lock:
             decision = self._keeper.step(time.monotonic())
@@ -256,6 +272,7 @@ class Watch:
             now, keeper = time.monotonic(), self._keeper
             lines = ["%s: %s" % (keeper.decision.action, keeper.decision.reason)]
             lines.append("leadership: %s: %s" % (self._leadership.state(now), self._leadership.describe(now)))
+            lines += ["shards: " + self._shard_problems] if self._shard_problems else []
             for name, node in sorted(keeper.nodes.items()):
                 if node.failing is not None:
                     lines.append("%s: silent for %.1f s (%s)" % (name, keeper.silence(name, now), node.error))

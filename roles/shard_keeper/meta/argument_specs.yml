@@ -31,6 +31,10 @@ argument_specs:
         description:
           - The value of O(shard_keeper_silence) while a playbook holds the operation lock, because the playbook protects its own restarts. Also used with a
             single member, and for a data node that has already caused a move within ten minutes.
+      shard_keeper_repair:
+        type: bool
+        default: true
+        description: Restore forgotten shards of a static cluster without a playbook, as soon as their data node is back with their files.
       shard_keeper_port:
         type: int
         default: 12380

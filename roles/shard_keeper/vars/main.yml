@@ -4,6 +4,7 @@ __shard_keeper_derived: >-
     'port': shard_keeper_port | int,
     'silence': shard_keeper_silence | float,
     'silence_locked': shard_keeper_silence_locked | float,
+    'repair': shard_keeper_repair | bool,
     'user': shard_keeper_user,
     'state_dir': shard_keeper_state_dir | normpath,
     'log_dir': shard_keeper_log_dir | normpath,

@@ -6,8 +6,6 @@ argument_specs:
       - Runs on one host for the whole cluster. C(tasks_from) C(plan) finds the forgotten shards and their data nodes, from the assignment record, the
         operator's file (C(horaedb_assignment_file)) or the disks of the data nodes. C(tasks_from) C(restore) restores the shards. C(main) does both. See
         docs/repair.md.
-      - Data nodes that still serve forgotten shards must be restarted between the two steps (role horaedb, C(tasks_from) C(restart_for_repair)). C(plan) adds
-        them to the group C(horaedb_to_restart_for_repair).
       - Requires the lock and the topology of the role preflight (C(preflight_result)). docs/inputs.md describes C(horaedb_assignment_file) and
         C(horaedb_repair_from_evidence).
       - It needs root, the groups C(horaemeta) and C(horaedb), and the variables C(horaemeta_binary) and C(horaedb_binary).

@@ -22,8 +22,3 @@
       disks: "{{ __shard_repair_nodes.results | selectattr('shards', 'defined') | items2dict('item', 'shards') }}"
       from_evidence: "{{ horaedb_repair_from_evidence | default(false) | bool }}"
   register: __shard_repair_plan
-
-- name: Select the data nodes that serve forgotten shards
-  ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_to_restart_for_repair}
-  loop: "{{ __shard_repair_plan.restart }}"
-  changed_when: false

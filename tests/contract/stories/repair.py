@@ -6,7 +6,7 @@ from typing import Any, Dict, List, Set
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards, static
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.execute import Repair
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 from harness.cluster import CLIENT, GRPC, HTTP, META_HTTP, NAME, PEER, Cluster
@@ -82,9 +82,9 @@ def topology_of(cluster: Cluster) -> Topology:
     return Topology(NAME, settings.topology, settings.shard_total, settings.node_count, "/horaedb", "proxy", 0, members, nodes)
 
 
-def start_recorded_cluster(context: Any, results: Results) -> Cluster:
+def start_recorded_cluster(context: Any, results: Results, members: int = 3) -> Cluster:
     """Start a healthy cluster with rows in every shard, and record its assignment."""
-    cluster: Cluster = context.cluster().start()
+    cluster: Cluster = context.cluster(members=members).start()
     results["tables"], results["written"] = fill(cluster, 5)
     topology = topology_of(cluster)
     observation = observe(topology)
@@ -131,7 +131,7 @@ def two_of_eight(context: Any) -> Results:
 
 @duration(130)
 def eight_of_eight(context: Any) -> Results:
-    """All nodes were silent for too long. They still serve their shards, but nothing is routed to them."""
+    """All nodes were silent for too long. They still serve their shards, but nothing is routed to them. Two nodes are restarted before the repair."""
     results: Results = {}
     cluster = start_recorded_cluster(context, results)
     disks: Dict[str, List[int]] = {"db%d" % (i + 1): sorted(disk_shards.on_disk(str(cluster.data(i)))) for i in range(3)}
@@ -147,16 +147,31 @@ def eight_of_eight(context: Any) -> Results:
     wait_for("shards to be served", lambda: sum(len(cluster.shards(i)) for i in range(3)) == 8, 40)
     repair = Repair(topology_of(cluster))
     plan = repair.plan()[1]
-    results["lost"], results["restart"] = len(plan.lost), plan.restart
+    results["lost"] = len(plan.lost)
     proposal = disk_shards.propose(repair.topology, repair.plan()[0], sorted(plan.lost), {})
     results["proposal"] = proposal.sure and dict(proposal.shards) == dict(plan.lost)
-    for host in plan.restart:
-        index = int(host[2:]) - 1
+    results["history"] = static.stored_maps(repair.topology, repair.plan()[0], 2.0).last_owners() == results["record"]
+    # db3 still serves its shards.
+    for index in (0, 1):
         cluster.nodes[index].restart()
         wait_responding(cluster, index)
     # As on slow hosts: some lock of a previous process is about to expire, and reacquiring it then causes a panic.
     wait_for("a lock near its end", lambda: any(ttl < PANIC_TTL for ttl in lock_ttls(cluster)), 40, 0.3)
-    results["restart afterwards"] = repair.plan()[1].restart
     results["seconds"] = repair.restore().elapsed
     results["panics"] = sum(node.log().count("we have to panic") for node in cluster.nodes)
+    return record_final_state(cluster, results, repair)
+
+
+@duration(70)
+def single_member(context: Any) -> Results:
+    """The only member can't hand over its leadership. It loads the written map after the loss of its leader key."""
+    results: Results = {}
+    cluster = start_recorded_cluster(context, results, members=1)
+    lost = cluster.shards_mapped_to(0)
+    cluster.nodes[0].stop()
+    wait_forgotten(cluster, lost)
+    cluster.nodes[0].start()
+    wait_responding(cluster, 0)
+    repair = Repair(topology_of(cluster))
+    results["seconds"] = repair.restore().elapsed
     return record_final_state(cluster, results, repair)

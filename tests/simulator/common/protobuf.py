@@ -1,10 +1,10 @@
-"""The part of protobuf used in the daemons' etcd values: strings and unsigned numbers, by field number."""
+"""The part of protobuf used in the daemons' etcd values: strings, messages and unsigned numbers, by field number."""
 
 from __future__ import annotations
 
-from typing import Dict, Tuple, Union
+from typing import Dict, Iterator, Tuple, Union
 
-Field = Union[int, str]
+Field = Union[int, str, bytes]
 VARINT, BYTES = 0, 2
 
 
@@ -36,26 +36,29 @@ def encode(fields: Dict[int, Field]) -> bytes:
         if isinstance(value, int):
             out += _varint(number << 3 | VARINT) + _varint(value)
         else:
-            text = value.encode()
+            text = value.encode() if isinstance(value, str) else value
             out += _varint(number << 3 | BYTES) + _varint(len(text)) + text
     return bytes(out)
 
 
 def decode(data: bytes) -> Dict[int, Field]:
-    """Decode a message. Raises ValueError."""
-    fields: Dict[int, Field] = {}
+    """Decode a message of strings and numbers. Raises ValueError."""
+    return {number: value.decode() if isinstance(value, bytes) else value for number, value in fields(data)}
+
+
+def fields(data: bytes) -> Iterator[Tuple[int, Union[int, bytes]]]:
+    """Yield the fields in their order, also repeated ones. Raises ValueError."""
     at = 0
     try:
         while at < len(data):
             tag, at = _read_varint(data, at)
             value, at = _read_varint(data, at)
             if tag & 7 == VARINT:
-                fields[tag >> 3] = value
+                yield tag >> 3, value
             elif tag & 7 == BYTES:
-                fields[tag >> 3] = data[at : at + value].decode()
+                yield tag >> 3, data[at : at + value]
                 at += value
             else:
                 raise ValueError("field %d has wire type %d" % (tag >> 3, tag & 7))
     except IndexError:
         raise ValueError("the message ends too early") from None
-    return fields

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import json
+import time
 from dataclasses import dataclass, field
 from typing import Any, Dict, List, Optional
 
 from common import protobuf
 from common.etcd import Etcd, EtcdError, b64, drop, put
 
-from horaemeta.model import ClusterInfo, View
+from horaemeta.model import EMPTY, PREPARE, STABLE, ClusterInfo, View
+
+STATE_NUMBERS = {EMPTY: 0, PREPARE: 1, STABLE: 4}
 
 
 @dataclass(frozen=True)
@@ -43,6 +46,19 @@ class Loaded:
 
 def leader_key(root: str) -> str:
     return "%s/members/leader" % root
+
+
+def encode_view(cluster: int, view: View) -> bytes:
+    """Return the protobuf message ClusterView."""
+    entries = [protobuf.encode({4: protobuf.encode({1: shard, 3: node})}) for shard, node in view.entries]
+    return b"".join([protobuf.encode({1: cluster, 2: view.version, 3: STATE_NUMBERS[view.state]}), *entries, protobuf.encode({6: int(time.time() * 1000)})])
+
+
+def decode_view(value: bytes) -> View:
+    numbers = {number: content for number, content in protobuf.fields(value) if isinstance(content, int)}
+    entries = [protobuf.decode(content) for number, content in protobuf.fields(value) if number == 4 and isinstance(content, bytes)]
+    state = next(name for name, number in STATE_NUMBERS.items() if number == numbers.get(3, 0))
+    return View(state, numbers.get(2, 0), tuple((int(entry.get(1, 0)), str(entry[3])) for entry in entries))
 
 
 class Store:
@@ -88,8 +104,7 @@ class Store:
     def save_view(self, cluster: int, view: View, former: Optional[View] = None) -> None:
         """Write the shard map if its version is unchanged. The leader isn't checked: after its return, a leader that was cut off can still remove shards."""
         key = "%s/cluster_view/" % self._cluster(cluster)
-        value = json.dumps({"state": view.state, "version": view.version, "entries": view.entries})
-        writes = [put(key + "%020d" % view.version, value), put(key + "latest_version", "%020d" % view.version)]
+        writes = [put(key + "%020d" % view.version, encode_view(cluster, view)), put(key + "latest_version", "%020d" % view.version)]
         if former is None:
             self._write(writes)
             return
@@ -124,12 +139,9 @@ class Store:
 
     def _load_one(self, info: ClusterInfo) -> Loaded:
         base = self._cluster(info.id)
-        view = View()
         latest = self._etcd.get(base + "/cluster_view/latest_version")
         saved = self._etcd.get(base + "/cluster_view/" + latest.value) if latest else None
-        if saved:
-            data = json.loads(saved.value)
-            view = View(data["state"], data["version"], tuple((shard, node) for shard, node in data["entries"]))
+        view = decode_view(saved.raw) if saved else View()
         tables = [Table(*json.loads(kv.value)) for kv in self._etcd.range(base + "/table/", prefix=True)]
         versions = self._etcd.range(base + "/shard_view/", prefix=True)
         return Loaded(info, view, tables, {int(kv.key.split("/")[-2]): int(kv.value) for kv in versions})

@@ -161,7 +161,7 @@ class FakeMember:
                 return ok([])
             return ok(world.clusters)
         if path == "/api/v1/getNodeShards":
-            return ok({"ClusterTopologyVersion": 1, "NodeShards": world.node_shards()})
+            return ok({"ClusterTopologyVersion": world.view_version, "NodeShards": world.node_shards()})
         if path == "/debug/diagnose/defaultCluster/shards":
             return ok(world.diagnose)
         if path == "/debug/simulator" and world.simulator:
@@ -335,6 +335,7 @@ class World:
             }
         ]
         self.view: list[tuple[int, str]] = []
+        self.view_version = 1
         for shard in range(8):
             node = self.nodes["db%d" % (shard % nodes + 1)]
             node.shards[shard] = READY
@@ -478,7 +479,7 @@ NO_TABLE = "Internal err:Rpc error, code:500, message:Failed to create plan, err
 
 
 def decoded(text: str) -> str:
-    return base64.b64decode(text).decode()
+    return base64.b64decode(text).decode(errors="surrogateescape")
 
 
 def refused(message: str) -> Reply:

@@ -1,6 +1,6 @@
 """A fake cluster in which shards can be forgotten and restored. It follows rules measured on the real daemons.
 
-- A static cluster adopts the shards that a node reports only while its topology type is set to dynamic, and only if the report has changed.
+- The leader writes each version of the shard map to etcd, but only reads it there when it is elected.
 - transferLeader always returns success.
 - A member that becomes leader while the type is dynamic runs the dynamic scheduler until the next change of leader.
 """
@@ -12,35 +12,50 @@ from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.shard_map import STABLE, ShardMap
 
-from tests.unit.helpers.cluster_world import READY, Reply, World, ok
+from tests.unit.helpers.cluster_world import LEADER_KEY, READY, Reply, World, ok
+
+MAPS = "/horaedb/v1/cluster/%020d/cluster_view/" % 0
 
 
 class RepairWorld(World):
     def __init__(self, members: int = 3, nodes: int = 3, topology_type: str = "static") -> None:
         super().__init__(members, nodes, topology_type)
         self.home = dict(self.view)
-        self.reported = {host: frozenset(node.shards) for host, node in self.nodes.items()}
         self.scheduler = topology_type
         self.transfers: list[tuple[int, str, str]] = []
         self.ignored_transfers = 0  # the number of transfers that are acknowledged but have no effect
         self.opens_as = READY
-        self.opening_is_reported = True
         self.reports_scheduler = True
         self.refused_resets = 0  # the number of requests to switch back to static that return an error
         self.ignored_resets = 0  # the number of such requests that return success but have no effect
         self.topology_types: list[str] = []
         self.tables = dict.fromkeys(range(8), 1)
         self.hooks: dict[str, Callable[[], None]] = {}  # path -> called once, before it is answered
+        self.view_version = 0
+        self.save_view()
 
-    def heal(self) -> None:
-        """Restore the initial topology type, leader and shard placement."""
-        self.entry["TopologyType"] = self.scheduler = self.topology_type
-        self.leader = "meta1"
-        self.view = sorted(self.home.items())
-        for host, node in self.nodes.items():
-            node.shards = {shard: READY for shard, name in self.view if name == node.name}
-            self.reported[host] = frozenset(node.shards)
+    def save_view(self) -> None:
+        """Write the leader's shard map as a new version."""
+        self.view_version += 1
+        self.store(ShardMap(0, self.view_version, STABLE, tuple(self.view), 1))
+
+    def store(self, shard_map: ShardMap, suffix: bytes = b"") -> None:
+        self.put(MAPS + "%020d" % shard_map.version, (shard_map.encode() + suffix).decode(errors="surrogateescape"))
+        self.put(MAPS + "latest_version", "%020d" % shard_map.version)
+
+    @property
+    def stored(self) -> ShardMap:
+        return ShardMap.decode(self.kv[MAPS + self.kv[MAPS + "latest_version"][0]][0].encode(errors="surrogateescape"))
+
+    def delete_record(self) -> None:
+        del self.kv[assignment.key("defaultCluster")]
+
+    def delete_history(self) -> None:
+        """Keep only the latest version of the shard map."""
+        for version in range(1, self.view_version):
+            del self.kv[MAPS + "%020d" % version]
 
     @property
     def entry(self) -> dict[str, Any]:
@@ -57,43 +72,34 @@ class RepairWorld(World):
         names = [self.nodes[host].name for host in hosts]
         lost = [shard for shard, name in self.view if name in names]
         self.view = [entry for entry in self.view if entry[1] not in names]
-        if not serving:
-            for host in hosts:
-                self.restart(host)
+        self.save_view()
+        for host in () if serving else hosts:
+            self.nodes[host].shards.clear()
         return lost
-
-    def restart(self, host: str) -> None:
-        """Restart a node: its first heartbeat reports no shards, then it opens the shards mapped to it."""
-        node = self.nodes[host]
-        node.shards.clear()
-        self.heartbeats()
-        node.shards.update({shard: READY for shard, name in self.view if name == node.name})
-        self.heartbeats()
-
-    def heartbeats(self) -> None:
-        for host, node in self.nodes.items():
-            shards = frozenset(shard for shard, status in node.shards.items() if status == READY or self.opening_is_reported)
-            if shards != self.reported[host] and self.entry["TopologyType"] == "dynamic":
-                self.view = [entry for entry in self.view if entry[1] != node.name] + [(shard, node.name) for shard in sorted(shards)]
-            self.reported[host] = shards
 
     def elect(self, host: str) -> None:
         self.leader = host
         self.term += 1
-        self.scheduler = self.entry["TopologyType"]
+        self._load()
 
     def move(self, receiver: str, name: str) -> Reply:
         term = self.term
         reply = super().move(receiver, name)
         if self.term != term:
-            self.scheduler = self.entry["TopologyType"]
-            if self.topology_type == "dynamic":
-                self.view = [(shard, node.name) for node in self.nodes.values() for shard in node.shards]
+            self._load()
         return reply
 
-    def node_shards(self) -> list[dict[str, Any]]:
-        self.heartbeats()
-        return super().node_shards()
+    def revoke(self, lease: int) -> Reply:
+        if self.locks.get(LEADER_KEY) == lease:
+            self._load()
+        return super().revoke(lease)
+
+    def _load(self) -> None:
+        self.scheduler = self.entry["TopologyType"]
+        if self.topology_type == "dynamic":
+            self.view = [(shard, node.name) for node in self.nodes.values() for shard in node.shards]
+        else:
+            self.view, self.view_version = list(self.stored.entries), self.stored.version
 
     def answer_more(self, host: str, method: str, path: str, body: Any) -> Reply:
         hook = self.hooks.pop(path, None)
@@ -111,6 +117,7 @@ class RepairWorld(World):
             return ok({str(shard): {"Shard": {}, "Tables": [{"ID": 1, "Name": "a_table"}] * self.tables[shard]} for shard in (0, *body["shardIDs"])})
         if (method, path) == ("DELETE", "/api/v1/nodeShards"):
             self.view = [entry for entry in self.view if entry[0] not in body["shardIDs"]]
+            self.save_view()
             return ok([])
         if path == "/api/v1/transferLeader":
             self._transfer(body["shardID"], body["OldLeaderNodeName"], body["newLeaderNodeName"])

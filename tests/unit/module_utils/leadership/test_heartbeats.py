@@ -1,35 +1,22 @@
-"""The timing of a planned leadership move and of the scheduler's tick, derived from the leader's heartbeat records."""
+"""The timing of a planned leadership move, derived from the leader's heartbeat records."""
 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import heartbeats, restart, transfer
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.heartbeats import Heartbeats, LeadershipStart
-
-LEADER_CLOCK_OFFSET = 1_795_000_000.0
-
-
-def heartbeat_record(name, touched):
-    """HoraeMeta's protobuf message: name, stats, last touch in milliseconds."""
-    number, varint = int(touched * 1000), b""
-    while number > 127:
-        varint, number = varint + bytes([number & 127 | 128]), number >> 7
-    return b"\n" + bytes([len(name)]) + name.encode() + b"\x12\x03\x08\xb8\x17\x18" + varint + bytes([number])
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import heartbeats, restart
 
 
 class HeartbeatClock:
-    """A fake clock that sends heartbeats at their phases of a 2 s period. The leader's clock has a large offset from it."""
+    """A fake clock that sends heartbeats at their phases of a 2 s period."""
 
     def __init__(self, world, phases):
         self.world, self.phases, self.now = world, phases, 100.0
         self.sent = [int((self.now - phase) // 2) for phase in phases]
         for index in range(len(phases)):
-            self.touch(index, self.now)
+            self.touch(index)
 
-    def touch(self, index, moment):
-        name = "192.0.2.%d:8831" % index
-        key = "/horaedb/v1/cluster/%020d/node/%s" % (0, name)
-        self.world.put(key, heartbeat_record(name, LEADER_CLOCK_OFFSET + moment).decode(errors="surrogateescape"))
+    def touch(self, index):
+        self.world.put("/horaedb/v1/cluster/%020d/node/192.0.2.%d:8831" % (0, index), "a heartbeat")
 
     def monotonic(self):
         return self.now
@@ -40,21 +27,11 @@ class HeartbeatClock:
             number = int((self.now - phase) // 2)
             if number > self.sent[index]:
                 self.sent[index] = number
-                self.touch(index, number * 2 + phase)
+                self.touch(index)
 
 
 def leader(world):
     return world.topology.member(world.leader)
-
-
-def test_the_time_is_read_from_a_real_heartbeat_record():
-    assert heartbeats.last_touch(b"\n\r10.8.0.0:8831\x12\x03\x08\xb8\x17\x18\x91\xd9\xf1\xe3\xa14") == 1795774246.033
-    assert heartbeats.last_touch(heartbeat_record("db", 1795774311.569)) == 1795774311.569
-
-
-@pytest.mark.parametrize("value", [b"", b"text", b"\x18", b"\x18\xff\xff", b"\n\xff"])
-def test_an_invalid_message_has_no_time(value):
-    assert heartbeats.last_touch(value) is None
 
 
 @pytest.mark.parametrize(
@@ -94,51 +71,6 @@ def test_no_wait_for_an_unreachable_leader(world):
     topology, member, clock = world.topology, leader(world), HeartbeatClock(world, ())
     world.stop()
     assert heartbeats.wait_for_gap(topology, member, 0.3, clock) is None
-    heartbeats.remember(topology, member, 1.0, 0.3, clock)
-    assert heartbeats.until_tick(topology, member, 3.5, 0.3, clock) is None
-
-
-def test_the_next_scheduler_tick_is_computed_from_the_recorded_leadership_start(world):
-    """Otherwise each data node of a rolling restart would cost an election."""
-    clock = HeartbeatClock(world, (0.2, 1.1, 1.5))
-    began = clock.now
-    heartbeats.remember(world.topology, leader(world), began, 2.0, clock)
-    clock.sleep(21.3)
-    wait = heartbeats.until_tick(world.topology, leader(world), 3.5, 2.0, clock)
-    assert (clock.now + wait + 3.5 - began) % 5.0 == pytest.approx(0.0, abs=0.1) or (clock.now + wait + 3.5 - began) % 5.0 > 4.9
-
-
-@pytest.mark.parametrize("change", ["term", "leader", "old", "missing", "invalid", "future"])
-def test_an_outdated_or_invalid_leadership_start_is_not_used(world, change):
-    clock = HeartbeatClock(world, (0.2,))
-    heartbeats.remember(world.topology, leader(world), clock.now, 2.0, clock)
-    key = heartbeats.key("defaultCluster")
-    leadership_start = LeadershipStart.from_json(world.kv[key][0])
-    if change == "term":
-        world.term += 1
-    elif change == "leader":
-        world.leader = "meta2"
-    elif change == "missing":
-        del world.kv[key]
-    elif change == "invalid":
-        world.put(key, "{}")
-    else:
-        shift = {"old": -heartbeats.OLDEST - 1, "future": 60.0}[change]
-        world.put(key, LeadershipStart(leadership_start.leader, leadership_start.term, leadership_start.since + shift).to_json())
-    assert heartbeats.until_tick(world.topology, leader(world), 3.5, 2.0, clock) is None
-
-
-@pytest.mark.parametrize("members", [(), ("meta2", "meta3", "meta1")], ids=["data nodes", "members and data nodes"])
-def test_a_rolling_restart_moves_the_leadership_once(world, members):
-    """Every election can end in a hung leader. The leader is restarted last, and the move away from it also provides the timing for the data nodes."""
-    clock = HeartbeatClock(world, (0.2, 0.9, 1.6))
-    for host in members:
-        transfer.TransferRequest(world.topology, "away", host, 2.0).execute(10.0, clock)
-        clock.sleep(5.0)
-    for host in ("db1", "db2", "db3"):
-        restart.for_restart({"topology": world.topology.to_dict(), "host": host, "in_step": True}).before_restart(clock)
-        clock.sleep(12.0)
-    assert len(world.moves) == 1
 
 
 def test_the_leadership_moves_only_after_a_stopped_node_counts_as_silent(world):
@@ -158,4 +90,4 @@ def test_a_data_node_that_is_slow_to_stop_is_protected_at_once(world):
 
 
 def test_the_heartbeat_period_is_two_thirds_of_the_lease(world):
-    assert Heartbeats(world.topology, leader(world)).period == pytest.approx(2.0)
+    assert heartbeats.Heartbeats(world.topology, leader(world)).period == pytest.approx(2.0)

@@ -7,7 +7,7 @@ import time
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import moved_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import heartbeats, restart, waits
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import restart, waits
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
 from tests.support.brokers import free_port
@@ -207,36 +207,7 @@ def test_temporary_owners_of_a_slow_nodes_shards_stay_recorded_until_restarted(m
     assert moved_shards.former_owners(world.topology, observe(world.topology)) == others[1:]
 
 
-class RecordingClock:
-    """A clock with real time for requests, which only records sleeps."""
-
-    def __init__(self):
-        self.slept = []
-
-    def monotonic(self):
-        return time.monotonic()
-
-    def sleep(self, seconds):
-        self.slept.append(seconds)
-
-
-def test_a_restart_is_timed_to_the_scheduler_tick(world):
-    """A node that is stopped at a random moment is unavailable for its startup plus up to a whole tick."""
-    clock = RecordingClock()
-    restart.for_restart(protection(world, silent_after=4, in_step=True)).before_restart(clock)
-    assert world.moves == [("meta1", "meta2")]
-    assert 0.5 < clock.slept[-1] <= heartbeats.TICK - restart.BEFORE_TICK == 1.5
-
-
-def test_a_failed_leadership_move_does_not_block_a_node_restart(world, monkeypatch):
-    monkeypatch.setattr(restart, "IN_STEP", 0.5)
-    world.members["meta2"].learner = world.members["meta3"].learner = True
-    restart.for_restart(protection(world, in_step=True)).before_restart(RecordingClock())
+def test_a_restart_does_not_move_the_leadership(world):
+    """Every election can end in a hung leader. The option in_step asked for this move in earlier releases."""
+    restart.for_restart(protection(world, silent_after=4, in_step=True)).before_restart(time)
     assert world.moves == []
-
-
-@pytest.mark.parametrize("options", [{"topology_type": "dynamic"}, {"members": 1}])
-def test_in_step_needs_a_static_cluster_and_a_successor(make_world, options):
-    world, clock = make_world(**options), RecordingClock()
-    restart.for_restart(protection(world, in_step=True)).before_restart(clock)
-    assert (world.moves, clock.slept) == ([], [])

@@ -6,8 +6,9 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair import dynamic_window, reopening
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import opening
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import execute as repair_execute
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import left_dynamic, static
 
 from tests.unit.helpers.repair_world import RepairWorld
 
@@ -38,6 +39,7 @@ def short_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the waits: the fake cluster reacts at once, while a real cluster takes seconds."""
     monkeypatch.setattr(repair_execute, "INTERVAL", 0.02)
     monkeypatch.setattr(repair_execute, "LOADING", 1.0)
-    monkeypatch.setattr(reopening, "RETRY", 0.05)
-    monkeypatch.setattr(dynamic_window, "INTERVAL", 0.01)
-    monkeypatch.setattr(dynamic_window, "CLOSING", 2.0)
+    monkeypatch.setattr(static, "INTERVAL", 0.02)
+    monkeypatch.setattr(opening, "RETRY", 0.05)
+    monkeypatch.setattr(left_dynamic, "INTERVAL", 0.01)
+    monkeypatch.setattr(left_dynamic, "TIMEOUT", 2.0)

@@ -19,12 +19,12 @@ def run_module(capsys, world):
 def test_the_default_state_reports_the_plan_and_changes_nothing(world, run_module):
     """It succeeds even if a repair would be refused."""
     world.forget("db1", serving=True)
-    world.members["meta3"].stop()
+    world.members["meta2"].learner = world.members["meta3"].learner = True
     result = run_module()
-    assert result["lost"] == {"0": "db1", "3": "db1", "6": "db1"} and result["restart"] == ["db1"]
+    assert result["lost"] == {"0": "db1", "3": "db1", "6": "db1"} and result["restart"] == []
     assert result["kept"]["db2"] == [1, 4, 7] and result["pending"] and not result["changed"]
     assert "meta3" in result["refusals"][0] and result["proposal"] is None
-    assert any("refused: not all members are healthy" in line for line in result["plan"])
+    assert any("refused: meta1 leads, and no other member" in line for line in result["plan"])
     assert {call.method for call in world.calls} <= {"GET", "POST"} and world.transfers == world.topology_types == world.moves == []
 
 
@@ -38,7 +38,7 @@ def test_state_restored_repairs_once_and_shows_a_diff(world, run_module, check_m
     assert "shard 0" not in result["diff"]["before"] and "shard 0: 192.0.2.21" in result["diff"]["after"]
     assert result["diff"]["after"].startswith("topology type: static\nshard 0")
     assert world.view == before if check_mode else world.is_intact
-    assert check_mode == (world.topology_types == [])
+    assert check_mode == (world.stored.version == 2)
     if not check_mode:
         second_result = run_module(state="restored")
         assert (second_result["changed"], second_result["restored"]) == (False, {})
@@ -59,7 +59,7 @@ def test_state_static_only_resets_the_topology_type(world, run_module, check_mod
 
 def test_refusals_and_invalid_options_fail_the_module_with_a_message(world, run_module):
     world.forget("db1")
-    world.kv.clear()
+    world.delete_record()
     for check_mode in (True, False):
         assert "-e horaedb_assignment_file" in run_module(check_mode, state="restored")["msg"]
     assert "shard 8" in run_module(shards={"8": "db1"})["msg"]
@@ -67,21 +67,42 @@ def test_refusals_and_invalid_options_fail_the_module_with_a_message(world, run_
 
 
 def test_evidence_is_used_only_when_it_is_sure_and_accepted(world, run_module):
-    world.kv.clear()
+    world.delete_record()
     world.forget("db1")
+    world.delete_history()
     for options in ({"evidence": DISKS}, {"evidence": {"db1": [0, 3, 6]}, "from_evidence": True}):
         assert run_module(state="restored", **options)["failed"]
-    assert world.topology_types == []
+    assert world.stored.version == 2
     result = run_module(state="planned", evidence=DISKS)
     assert result["unplaced"] == [0, 3, 6] and result["proposal"]["sure"] and "proposal (sure):" in result["plan"]
     assert run_module(state="restored", evidence=DISKS, from_evidence=True)["restored"] == {"0": "db1", "3": "db1", "6": "db1"}
     assert world.is_intact
 
 
+def test_the_history_replaces_the_record_if_the_disks_confirm_it(world, run_module):
+    world.delete_record()
+    world.forget("db1")
+    assert run_module(state="restored", evidence=DISKS)["restored"] == {"0": "db1", "3": "db1", "6": "db1"}
+    assert world.is_intact
+
+
+@pytest.mark.parametrize(
+    ("disks", "proposed"),
+    [({"db1": [0, 3, 6]}, "db1"), ({**DISKS, "db1": [3, 6]}, "db1"), ({**DISKS, "db3": [0, 2, 5]}, "db1"), ({**DISKS, "db1": [3, 6], "db3": [0, 2, 5]}, "db3")],
+    ids=["unchecked disks", "no files", "files on two hosts", "files on another host"],
+)
+def test_the_history_alone_restores_nothing(world, run_module, disks, proposed):
+    world.delete_record()
+    world.forget("db1")
+    assert run_module(state="restored", evidence=disks)["failed"] and world.stored.version == 2
+    proposal = run_module(evidence=disks)["proposal"]
+    assert proposal["shards"]["0"] == proposed and "shard 0: the history of the shard map has it last on db1" in proposal["why"]
+
+
 @pytest.mark.parametrize("check_mode", [True, False])
 def test_an_assignment_file_that_contradicts_the_disks_is_refused(world, run_module, check_mode):
     """A wrong horaedb_assignment_file would open a shard on a node without its tables, and HoraeMeta would then forget them."""
-    world.kv.clear()
+    world.delete_record()
     world.forget("db1")
     wrong_options = {"shards": {"0": "db2", "3": "db1", "6": "db1"}, "evidence": DISKS}
     assert "shard 0 are on db1" in "".join(run_module(**wrong_options)["refusals"])

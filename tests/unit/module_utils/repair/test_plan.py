@@ -22,17 +22,9 @@ def test_a_healthy_cluster_needs_no_repair(world: RepairWorld) -> None:
 def test_forgotten_shards_are_planned_for_their_recorded_node(world: RepairWorld) -> None:
     world.forget("db1")
     planned = plan(world)
-    assert (planned.lost, planned.restart, planned.refusals) == (DB1_SHARDS, (), ())
+    assert (planned.lost, planned.refusals) == (DB1_SHARDS, ())
     assert planned.kept == {"db1": (), "db2": (1, 4, 7), "db3": (2, 5)}
     assert "shards 0, 3, 6 are forgotten" in planned.lines(world.topology)[0]
-
-
-def test_a_node_that_still_serves_forgotten_shards_is_restarted_first(world: RepairWorld) -> None:
-    """The shard map doesn't follow a node whose report doesn't change."""
-    world.forget("db1", "db3", serving=True)
-    planned = plan(world)
-    assert planned.restart == ("db1", "db3")
-    assert planned.lost == {0: "db1", 2: "db3", 3: "db1", 5: "db3", 6: "db1"}
 
 
 def test_lost_shards_are_found_although_the_diagnosis_is_empty(world: RepairWorld) -> None:
@@ -46,16 +38,11 @@ def remap_shard(world: RepairWorld, shard: int, name: str) -> None:
 
 
 REFUSAL_CASES: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
-    "a member is down": (lambda w: w.members["meta3"].stop(), ["not all members are healthy", "meta3"]),
-    "a member has no quorum": (lambda w: setattr(w.members["meta2"], "healthy", False), ["not all members are healthy", "meta2"]),
-    "a member is a learner": (lambda w: setattr(w.members["meta2"], "learner", True), ["meta2", "a learner"]),
-    "a member is behind": (lambda w: setattr(w.members["meta2"], "applied", 10), ["meta2", "behind the leader"]),
-    "a member is not in the inventory": (lambda w: w.foreign_members.append({"ID": "77", "name": "x"}), ["isn't a member in the inventory"]),
-    "a member follows another leader": (lambda w: setattr(w.members["meta3"], "names", "meta2"), ["meta3"]),
+    "no member can take over": (lambda w: [setattr(w.members[m], "applied", 10) for m in ("meta2", "meta3")], ["no other member", "behind the leader"]),
     "no member answers": (lambda w: [m.stop() for m in w.members.values()], ["no leader", "meta1"]),
     "no such cluster": (lambda w: w.clusters.clear(), ["HoraeMeta has no cluster defaultCluster"]),
     "the shard map can't be read": (lambda w: w.broken.update({"/api/v1/getNodeShards": (500, {})}), ["getNodeShards"]),
-    "no record": (lambda w: w.kv.clear(), ["record", "doesn't exist", "-e horaedb_assignment_file"]),
+    "no record": (lambda w: w.delete_record(), ["record", "doesn't exist", "-e horaedb_assignment_file"]),
     "a record that can't be read": (lambda w: w.kv.update({KEY: ("{", 7)}), ["record", "can't be read"]),
     "the record lacks a lost shard": (
         lambda w: w.write_record(shards={s: n for s, n in w.home.items() if s != 3}),
@@ -81,7 +68,7 @@ REFUSAL_CASES: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
         ["data node db2", "serves shard 0", "restart HoraeDB on db2"],
     ),
     "dynamic without a record": (
-        lambda w: (w.entry.update(TopologyType="dynamic"), w.kv.clear()),
+        lambda w: (w.entry.update(TopologyType="dynamic"), w.delete_record()),
         ["dynamic, the inventory has static", "horaemeta_topology_type"],
     ),
     "dynamic in the record too": (
@@ -93,7 +80,7 @@ REFUSAL_CASES: dict[str, tuple[Callable[[RepairWorld], object], list[str]]] = {
 
 @pytest.mark.parametrize("name", REFUSAL_CASES)
 def test_an_unsafe_repair_is_refused_and_changes_nothing(world: RepairWorld, name: str) -> None:
-    """Every refusal must come before the topology type is changed."""
+    """Every refusal must come before the shard map is written."""
     arrange, fragments = REFUSAL_CASES[name]
     world.forget("db1")
     arrange(world)
@@ -102,12 +89,12 @@ def test_an_unsafe_repair_is_refused_and_changes_nothing(world: RepairWorld, nam
     with pytest.raises(NotRestored) as refused:
         restore(world)
     assert [fragment for fragment in fragments if fragment not in str(refused.value)] == []
-    assert world.topology_types == [] and world.transfers == []
+    assert world.stored.version == 2 and world.moves == world.transfers == []
 
 
-def test_a_stopped_member_causes_no_refusal_if_no_shard_is_lost(world: RepairWorld) -> None:
+def test_a_missing_successor_causes_no_refusal_if_no_shard_is_lost(world: RepairWorld) -> None:
     """A repair with nothing to do must not fail for other problems. The health check after it reports them."""
-    world.members["meta3"].stop()
+    world.members["meta2"].learner = world.members["meta3"].learner = True
     assert plan(world).refusals == ()
 
 

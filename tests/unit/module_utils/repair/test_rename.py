@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan
-from ansible_collections.horaedb.cluster.plugins.module_utils.repair.dynamic_window import NotRestored
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import NotRestored
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.rename import rename
 
 from tests.unit.helpers.repair_world import RepairWorld
@@ -49,6 +49,6 @@ def test_restoring_the_former_name_undoes_a_rename(world: RepairWorld) -> None:
 def test_a_rename_without_an_assignment_record_is_refused_with_the_reason(world: RepairWorld) -> None:
     topology, node = topology_with_renamed_node(world)
     world.nodes["db2"].http.stop()
-    world.kv.clear()
+    world.delete_record()
     with pytest.raises(NotRestored, match="no record of its shards"):
         rename(topology, node, 1)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pathlib
 import re
+from unittest import mock
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import FORMER_NAMES, daemon_options
@@ -62,6 +63,13 @@ def test_former_names_set_the_inputs(tmp_path: pathlib.Path, on_command_line: bo
 def test_protection_options_are_still_accepted_inside_ready(ready: dict[str, object], current: dict[str, object]) -> None:
     """Otherwise a task written for release 0.4.0 stops a data node without protecting its shards."""
     assert daemon_options({"name": "horaedb", "ready": ready}) == {"name": "horaedb", **current}
+
+
+def test_the_option_in_step_is_accepted_with_a_warning():
+    options = {"name": "horaedb", "protection": {"topology": {}, "host": "d1", "in_step": True}}
+    with mock.patch("ansible.utils.display.Display.deprecated") as deprecated:
+        assert daemon_options(options) == options
+    assert "in_step" in deprecated.call_args.args[0]
 
 
 def test_templates_read_renamed_inputs_through_the_lookup() -> None:
