@@ -428,7 +428,7 @@ class Keeper:
         return self._took_over is None or now - self._took_over < self._settings.pause
 
     def watched_state(self) -> Optional[OwnState]:
-        """Return the state of this host's member if it is a working leader and no data node needs protection."""
+        """Return the state of this host's member if it is a working leader."""
         return self._own if self.decision.action == WATCH and self.is_leading() else None
 
     def targets(self, now: float, own: OwnState) -> List[str]:
