@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 from stories.markers import uses_scenario
-from stories.repair import eight_of_eight, single_member, two_of_eight
+from stories.repair import eight_of_eight, only_member_repaired, two_of_eight
 
-REPAIR_SCENARIOS = [pytest.param(id=scenario.__name__, marks=uses_scenario(scenario)) for scenario in (two_of_eight, eight_of_eight, single_member)]
+REPAIR_SCENARIOS = [pytest.param(id=scenario.__name__, marks=uses_scenario(scenario)) for scenario in (two_of_eight, eight_of_eight, only_member_repaired)]
 
 
 @pytest.mark.parametrize((), REPAIR_SCENARIOS)

@@ -163,7 +163,7 @@ def eight_of_eight(context: Any) -> Results:
 
 
 @duration(70)
-def single_member(context: Any) -> Results:
+def only_member_repaired(context: Any) -> Results:
     """The only member can't hand over its leadership. It loads the written map after the loss of its leader key."""
     results: Results = {}
     cluster = start_recorded_cluster(context, results, members=1)
