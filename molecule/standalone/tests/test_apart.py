@@ -76,8 +76,9 @@ def test_a_restarted_data_node_keeps_its_shards_despite_a_slow_start(
 
 
 def test_without_the_procedure_the_shards_would_have_been_lost(pair: Cluster, on: Callable[[str], Any]) -> None:
-    """Confirms that HoraeMeta forgets shards without the procedure. Otherwise the test above would prove nothing. The pair is broken afterwards."""
-    pair.assert_whole()
+    """Confirms that HoraeMeta forgets shards without the procedure. Otherwise the test above would prove nothing. The keeper then restores them."""
+    before, rows = pair.assert_whole(), Rows(pair, "forgotten")
+    rows.write()
     on("meta").check_output("systemctl stop horaedb-shard-keeper")
     on("data").check_output("systemctl stop horaedb")
     until(lambda: None if _read(pair.view) == {} else "the node's shards are still mapped", 20)
@@ -90,6 +91,9 @@ def test_without_the_procedure_the_shards_would_have_been_lost(pair: Cluster, on
         assert pair.view() == {}
         assert pair.ready("data") == set()
         time.sleep(1)
+    on("meta").check_output("systemctl start horaedb-shard-keeper")
+    assert pair.assert_whole(60) == before
+    rows.assert_kept()
 
 
 def _read(request: Callable[[], object]) -> object:

@@ -63,7 +63,7 @@ class Lease:
                 ttl = self._etcd.keepalive(self.id)
                 if ttl <= 0:
                     log.warn("lease is expired", "member/lease.go:206", **{"lease-id": self.id})
-                    self.alive_until = 0.0
+                    # After a revocation, the real leader continues until the end of its last renewal.
                     return
                 self.alive_until = requested_at + ttl
             except (Unreachable, EtcdError) as error:

@@ -7,6 +7,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime, journal, operation_lock
 
+from tests.unit.helpers.cluster_world import LEADER_KEY
+from tests.unit.helpers.keeper_world import reading
 from tests.unit.helpers.repair_world import RepairWorld
 from tests.unit.roles.shard_keeper.keeper_process import LEASE, MOVE, count_requests, single_member, wait_for
 
@@ -92,3 +94,23 @@ def test_the_keeper_leaves_the_shards_alone(world, keeper, cause):
     keeper.start_watching(*["--dry-run"] * (cause == "dry run"))
     wait_for_polls(world)
     assert world.transfers == [] and "forgotten" not in keeper.log
+
+
+def test_a_repair_replaces_the_oldest_entry_of_a_full_journal(world, keeper):
+    for number in range(journal.KEPT):
+        operation = journal.Operation("%02d" % number, "site", "ann", "laptop", "2026-01-01T00:00:00Z")
+        world.put(journal.key("defaultCluster", operation), journal.JournalEntry(operation).to_json())
+    world.forget("db1")
+    keeper.start()
+    wait_for(lambda: journal.Journal(world.topology).entries()[-1].operation.what == "repair")
+    wait_for(lambda: journal.Journal(world.topology).entries()[0].operation.id == "01")
+    assert len(journal.Journal(world.topology).entries()) == journal.KEPT
+
+
+@single_member
+def test_a_single_member_that_is_about_to_load_the_map_is_not_behind(world, keeper):
+    """The keeper would kill it after 5 s, although its election can take 10 s."""
+    world.store(replace(world.stored, version=2))
+    assert reading.read_own(keeper.settings).behind == 1
+    del world.kv[LEADER_KEY]
+    assert reading.read_own(keeper.settings).behind == 0
