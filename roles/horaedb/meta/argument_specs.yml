@@ -168,7 +168,7 @@ argument_specs:
       horaedb_ready_timeout:
         type: int
         default: 60
-        description: Seconds until a started data node must be ready. It usually has its shards after 4 to 5 s; the shard locks of a crashed process last 30 s.
+        description: Seconds until a started data node must be ready. It usually has its shards within 5 s; the shard locks of a crashed process last 30 s.
       horaedb_stop_timeout:
         type: int
         default: 30

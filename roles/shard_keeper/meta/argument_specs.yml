@@ -6,6 +6,7 @@ argument_specs:
       - HoraeMeta's leader deletes the shards of a data node from the shard map 10 s after its last heartbeat, in static topology permanently. A new leader
         doesn't expire nodes from which it has had no heartbeat. So the keeper, a small service on every member, moves the leadership if a data node stops
         answering.
+      - In static topology it also opens the shards of a data node that has started again, and restores forgotten shards.
       - In dynamic topology it moves the leadership if shards of a running data node are missing in the shard map for 10 s, which restores them.
       - If its own member hangs after an election, the keeper moves the leadership away and requests a kill from a systemd unit that does nothing else. It also
         revokes the leader key of a member that can't lead, so that the cluster needn't wait for the end of its lease.
