@@ -7,6 +7,7 @@ import json
 from collections import Counter
 from collections.abc import Sequence
 from typing import Any
+from urllib.parse import urljoin
 
 from tests.support.cluster import NAME, RECORD, Cluster
 from tests.support.traffic import Refused, get, post
@@ -120,6 +121,11 @@ class Keys:
         except Refused as refused:
             return str(refused)
         return None if current == view else "the view is %s instead of %s" % (current, view)
+
+    def missing_heartbeats(self) -> str | None:
+        """Return the shards that no data node has reported to this leader yet, or None. It can't forget them until then."""
+        shards = get(urljoin(self._api(""), "/debug/diagnose/%s/shards" % NAME))["data"]["unregisteredShards"]
+        return "the leader has had no heartbeat with the shards %s" % shards if shards else None
 
     def _api(self, path: str) -> str:
         leader_host = leader(self._cluster)

@@ -91,6 +91,7 @@ def test_without_keepers_an_absent_node_loses_its_shards(
     """Control case: if the shards survived without the keepers, the tests above would prove nothing. The keepers restore them afterwards."""
     view, (fault, hosts) = cluster.assert_whole(30), FAULTS[fault_name]
     lost = {shard for shard, host in view.items() if host in hosts}
+    until(keys.missing_heartbeats, 20)
     with load.phase("%s, for %g s without keepers, which then start" % (fault_name, away)):
         with machines.stopped(KEEPER, *cluster.members):
             with contextlib.ExitStack() as stack:
@@ -154,6 +155,7 @@ def test_a_disconnected_leader_drops_no_shards(
 def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
     """Control case: if the shards survived without the keepers, the test above would prove nothing."""
     view = cluster.assert_whole(30)
+    until(keys.missing_heartbeats, 20)
     with load.phase("network outage of the leader, for %g s without keepers, then `repair.yml`" % away), machines.stopped(KEEPER, *cluster.members):
         disconnect_leader_temporarily(cluster, keys, machines, view, away)
         assert set(cluster.view()) < set(view)

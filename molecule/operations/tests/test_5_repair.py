@@ -88,7 +88,7 @@ def test_all_forgotten_shards_are_restored(
 
 
 def test_the_keepers_restore_forgotten_shards(cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
-    view = cluster.assert_whole()
+    view, earlier_cures = cluster.assert_whole(), keys.below(hangs.CURES)
     with load.phase("a data node is away for 20 s without keepers, then the keepers start"):
         with machines.stopped(KEEPER, *cluster.members):
             with machines.stopped("horaedb", "db1"):
@@ -100,15 +100,16 @@ def test_the_keepers_restore_forgotten_shards(cluster: Cluster, load: Load, keys
         seconds = time.monotonic() - started
     print("the keepers restored the shards %.1f s after their start" % seconds)
     assert cluster.assert_whole() == view
-    # A hung successor is only replaced after some seconds.
-    assert seconds < 5 or hangs.CHANCE
+    # The real HoraeMeta may hang at any election, and each cure takes up to 6 s.
+    assert seconds < 5 + 6 * len(keys.below(hangs.CURES).keys() - earlier_cures.keys())
     until(lambda: None if keys.journal()[-1]["operation"]["who"] == "the shard keeper" else "the journal lacks the repair", 25)
 
 
-def test_the_keepers_do_not_map_a_shard_without_its_files(cluster: Cluster, load: Load, machines: Machines) -> None:
+def test_the_keepers_do_not_map_a_shard_without_its_files(cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
     """An unmounted disk. The shards return once the node has its files again, and the rows survive a SIGKILL."""
     view, db2 = cluster.assert_whole(), machines.on("db2")
     lost = {shard for shard, host in view.items() if host == "db2"}
+    until(keys.missing_heartbeats, 20)
     with load.phase("forgotten shards, and a data node with an empty directory"):
         with machines.stopped(KEEPER, *cluster.members), machines.stopped("horaedb", "db2"):
             until(lambda: still_mapped(cluster, lost), 25)
