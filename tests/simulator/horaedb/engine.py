@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
+from dataclasses import replace
 from typing import Any, Dict, Optional, Union
 
 from common.etcd import EtcdError
@@ -11,8 +12,9 @@ from common.http import Unreachable, call
 
 from horaedb import query, sql
 from horaedb.meta import MetaClient, MetaError
+from horaedb.partitions import Partitions, part_name
 from horaedb.shards import Recovering, ShardError, ShardSet
-from horaedb.sql import Create, Drop, Insert, Select, ShowTables, SqlError
+from horaedb.sql import Alter, Create, Drop, Insert, Select, ShowTables, SqlError
 from horaedb.table import Table, TableError
 
 FORWARD_TIMEOUT = 5.0
@@ -70,6 +72,7 @@ class Engine:
         self._node = node
         self._shards = shards
         self._meta = meta
+        self._partitions = Partitions(self.route, self._forward_to_part)
         # `write_block_list` and `read_block_list`. They only apply to statements sent directly to the node that has the table.
         self.block_lists = block_lists
 
@@ -85,8 +88,14 @@ class Engine:
             owner = self.route(statement.table)
             if owner is not None and not self._is_here(owner):
                 return self._forward(owner, text)
+            if owner is None and isinstance(statement, (Alter, Insert, Select)) and self._partitions.parts(statement.table):
+                return self._partitions.execute(statement, text)
+        if isinstance(statement, Alter):
+            self._table(statement.table)
+            return {"affected_rows": 0}
         if isinstance(statement, Create):
-            return self._create(statement)
+            names = [part_name(statement.table, number) for number in range(statement.partitions)] or [statement.table]
+            return [self._create(replace(statement, table=name)) for name in names][-1]
         if isinstance(statement, Drop):
             return self._drop(statement)
         blocked_tables = self.block_lists["write_block_list" if isinstance(statement, Insert) else "read_block_list"]
@@ -126,6 +135,12 @@ class Engine:
             failure = QueryError(str(body["message"]), str(body["source"]), str(body["whole"]))
             raise QueryError("", whole=failure.whole or failure.elsewhere(text))
         return body
+
+    def _forward_to_part(self, owner: str, text: str) -> Result:
+        try:
+            return self._forward(owner, text)
+        except QueryError as error:
+            raise QueryError(EXECUTE, FAILED % "Failed to query from table in server, endpoint:%s" % owner) from error
 
     def _table(self, name: str) -> Table:
         try:

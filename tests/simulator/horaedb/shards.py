@@ -75,7 +75,7 @@ class ShardSet:
         self._locks: Locks = NoLocks()
         self._shards: Dict[int, Shard] = {}
         self._lock = threading.Lock()
-        # Shards that this process has handed over. It keeps their logs open in the old state, so nothing is replayed when a shard returns.
+        # Shards that this process has handed over. It keeps their remote logs open in the old state, so nothing is replayed when a shard returns.
         self._given_away: Set[int] = set()
 
     def use_locks(self, locks: Locks) -> None:
@@ -120,7 +120,8 @@ class ShardSet:
             except FLUSH_ERRORS as error:
                 log.warn("Ignore the failure to flush data before close, table:%s, err:%s" % (table.name, error))
         time.sleep(CLOSE_TIME)
-        self._given_away.add(number)
+        if self._wal.is_remote:
+            self._given_away.add(number)
         self._remove(number)
         try:
             self._locks.release(number)

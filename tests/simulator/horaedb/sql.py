@@ -32,6 +32,14 @@ class Create:
     schema: Schema
     if_not_exists: bool
     engine: str = "Analytic"
+    partitions: int = 0
+
+
+@dataclass(frozen=True)
+class Alter:
+    """ALTER TABLE with MODIFY SETTING. The settings are ignored."""
+
+    table: str
 
 
 @dataclass(frozen=True)
@@ -67,7 +75,7 @@ class ShowTables:
     """SHOW TABLES, which lists the tables of one node."""
 
 
-Statement = Union[Create, Insert, Select, Drop, ShowTables]
+Statement = Union[Create, Alter, Insert, Select, Drop, ShowTables]
 
 
 class _Parser:
@@ -143,6 +151,7 @@ class _Parser:
     def statement(self) -> Statement:
         starts: List[Tuple[Tuple[str, ...], Callable[[], Statement]]] = [
             (("CREATE", "TABLE"), self.create),
+            (("ALTER", "TABLE"), self.alter),
             (("INSERT", "INTO"), self.insert),
             (("SELECT",), self.select),
             (("DROP", "TABLE"), self.drop),
@@ -172,13 +181,23 @@ class _Parser:
         self.listed(definition)
         if not timestamp:
             raise SqlError("Timestamp key is required")
-        engine = "Analytic"
+        engine, partitions = "Analytic", 0
+        if self.accept("PARTITION", "BY", "KEY"):
+            self.listed(self.name)
+            self.expect("PARTITIONS")
+            partitions = int(self.literal())
         if self.accept("ENGINE"):
             self.expect("=")
             engine = self.name()
         options = self.listed(self.option) if self.accept("WITH") else ()
         schema = Schema(tuple(columns), timestamp[0], (TSID, timestamp[0]), options)
-        return Create(table, schema, if_not_exists, engine)
+        return Create(table, schema, if_not_exists, engine, partitions)
+
+    def alter(self) -> Alter:
+        table = self.name()
+        self.expect("MODIFY", "SETTING")
+        self.separated(self.option)
+        return Alter(table)
 
     def option(self) -> Tuple[str, str]:
         token = self.next()

@@ -6,12 +6,14 @@ import os
 import pathlib
 import threading
 import time
-from typing import List, Optional, Protocol
+from typing import List, Optional, Protocol, Tuple
 
 from common.etcd import Etcd, put
 
 
 class Wal(Protocol):
+    is_remote: bool
+
     def create(self, shard: int, table: int, manifest: str) -> None: ...
 
     def manifest(self, shard: int, table: int) -> Optional[str]: ...
@@ -48,12 +50,45 @@ def make_writable_directory(path: str) -> str:
     return path
 
 
+def _read_log(path: str) -> List[Tuple[int, str]]:
+    try:
+        with open(path, encoding="utf-8") as stream:
+            # Text after the last newline was never acknowledged.
+            lines = [line.partition(" ") for line in stream.read().split("\n")[:-1]]
+    except FileNotFoundError:
+        return []
+    return [(int(number), record) for number, _space, record in lines]
+
+
+def _last_number(folder: pathlib.Path) -> int:
+    return max((number for path in folder.glob("*.log") for number, _record in _read_log(str(path))), default=0)
+
+
 class LocalWal:
-    """Files below `analytic.wal.data_dir`. Like the real daemon, this doesn't lock the directory."""
+    """Files below `analytic.wal.data_dir`. Like the real daemon, this doesn't lock the directory.
+
+    Records have sequence numbers by shard, and a replay skips the numbers that the manifest lists as flushed. A process reads a log's last number
+    only once: at its start, or at its first use of a new log.
+    """
+
+    is_remote = False
 
     def __init__(self, data_dir: str) -> None:
         self._wal = make_writable_directory(os.path.join(data_dir, "wal"))
         self._manifests = make_writable_directory(os.path.join(data_dir, "manifest"))
+        self._lock = threading.Lock()
+        folders = [path for path in pathlib.Path(self._wal).iterdir() if path.name.isdigit() and path.is_dir()]
+        self._sequences = {int(folder.name): _last_number(folder) for folder in folders}
+
+    def _next_number(self, shard: int) -> int:
+        with self._lock:
+            if shard not in self._sequences:
+                self._sequences[shard] = _last_number(pathlib.Path(make_writable_directory(os.path.join(self._wal, "%d" % shard))))
+            self._sequences[shard] += 1
+            return self._sequences[shard]
+
+    def _flushed(self, shard: int, table: int) -> str:
+        return os.path.join(self._manifests, "%d" % shard, "%d.flushed" % table)
 
     def _log(self, shard: int, table: int) -> str:
         return os.path.join(self._wal, "%d" % shard, "%d.log" % table)
@@ -80,22 +115,19 @@ class LocalWal:
         return sorted(int(path.stem) for path in pathlib.Path(self._manifests, str(shard)).glob("*.json"))
 
     def append(self, shard: int, table: int, record: str) -> None:
-        sync_write(self._log(shard, table), record.encode() + b"\n", append=True)
+        sync_write(self._log(shard, table), b"%d %s\n" % (self._next_number(shard), record.encode()), append=True)
 
     def records(self, shard: int, table: int) -> List[str]:
-        try:
-            with open(self._log(shard, table), encoding="utf-8") as stream:
-                text = stream.read()
-        except FileNotFoundError:
-            return []
-        # Text after the last newline was never acknowledged.
-        return text.split("\n")[:-1]
+        flushed = max((number for number, _record in _read_log(self._flushed(shard, table))), default=0)
+        return [record for number, record in _read_log(self._log(shard, table)) if number > flushed]
 
     def truncate(self, shard: int, table: int) -> None:
-        sync_write(self._log(shard, table), b"")
+        line = b"%d []\n" % self._next_number(shard)
+        for path in (self._log(shard, table), self._flushed(shard, table)):
+            replace_file(path, line)
 
     def drop(self, shard: int, table: int) -> None:
-        for path in (self._manifest(shard, table), self._log(shard, table)):
+        for path in (self._manifest(shard, table), self._flushed(shard, table), self._log(shard, table)):
             if os.path.exists(path):
                 os.remove(path)
 
@@ -106,6 +138,7 @@ class SharedWal:
     """
 
     PREFIX = "/simulator/wal"
+    is_remote = True
 
     def __init__(self, etcd: Etcd) -> None:
         self._etcd = etcd

@@ -38,11 +38,6 @@ class ClusterInfo:
             "ModifiedAt": self.modified_at,
         }
 
-    @classmethod
-    def from_json(cls, data: Mapping[str, object]) -> ClusterInfo:
-        names = ("ID", "Name", "MinNodeCount", "ShardTotal", "TopologyType", "ProcedureExecutingBatchSize", "CreatedAt", "ModifiedAt")
-        return cls(*(data[name] for name in names))  # type: ignore[arg-type]
-
 
 @dataclass(frozen=True)
 class NodeReport:

@@ -13,6 +13,7 @@ from common.etcd import Etcd, EtcdError, b64, drop, put
 from horaemeta.model import EMPTY, PREPARE, STABLE, ClusterInfo, View
 
 STATE_NUMBERS = {EMPTY: 0, PREPARE: 1, STABLE: 4}
+TOPOLOGY_TYPES = ("unknown", "static", "dynamic")
 
 
 @dataclass(frozen=True)
@@ -46,6 +47,18 @@ class Loaded:
 
 def leader_key(root: str) -> str:
     return "%s/members/leader" % root
+
+
+def encode_info(info: ClusterInfo) -> bytes:
+    """Return the protobuf message Cluster."""
+    numbers = {1: info.id, 3: info.min_node_count, 5: info.shard_total, 6: info.created_at, 8: info.modified_at, 11: info.batch_size}
+    return protobuf.encode({**numbers, 2: info.name, 10: TOPOLOGY_TYPES.index(info.topology_type)})
+
+
+def decode_info(value: bytes) -> ClusterInfo:
+    message = protobuf.decode(value)
+    number, nodes, shards, kind, batch_size, created, modified = (int(message.get(key, 0)) for key in (1, 3, 5, 10, 11, 6, 8))
+    return ClusterInfo(number, str(message.get(2, "")), nodes, shards, TOPOLOGY_TYPES[kind], batch_size, created, modified)
 
 
 def encode_view(cluster: int, view: View) -> bytes:
@@ -99,7 +112,7 @@ class Store:
         return batch.pop(0)
 
     def save_info(self, info: ClusterInfo) -> None:
-        self._write([put("%s/info/cluster/%020d" % (self._base, info.id), json.dumps(info.to_json()))])
+        self._write([put("%s/cluster/info/%020d" % (self._base, info.id), encode_info(info))])
 
     def save_view(self, cluster: int, view: View, former: Optional[View] = None) -> None:
         """Write the shard map if its version is unchanged. The leader isn't checked: after its return, a leader that was cut off can still remove shards."""
@@ -134,8 +147,8 @@ class Store:
         return put("%s/shard_view/%020d/latest_version" % (self._cluster(cluster), shard), str(version))
 
     def load(self) -> List[Loaded]:
-        entries = self._etcd.range("%s/info/cluster/" % self._base, prefix=True)
-        return [self._load_one(ClusterInfo.from_json(json.loads(kv.value))) for kv in entries]
+        entries = self._etcd.range("%s/cluster/info/" % self._base, prefix=True)
+        return [self._load_one(decode_info(kv.raw)) for kv in entries]
 
     def _load_one(self, info: ClusterInfo) -> Loaded:
         base = self._cluster(info.id)

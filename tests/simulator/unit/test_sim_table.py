@@ -18,6 +18,7 @@ NAMES = ["t", "name", "value"]
 def test_a_shard_that_returns_to_the_same_process_lacks_unflushed_rows(tmp_path: pathlib.Path) -> None:
     """After a move under load, the real daemon also has only the flushed rows."""
     wal, store = LocalWal(str(tmp_path)), LocalStore(str(tmp_path))
+    wal.is_remote = True
     first, second = ShardSet(wal, store), ShardSet(wal, store)
     first.open(0, 0, [])
     first.create_table(0, 1, 5, "demo", SCHEMA.to_json())
