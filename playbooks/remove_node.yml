@@ -1,6 +1,6 @@
 ---
-# Removes a data node from a cluster with dynamic topology:  --limit db4   Remove its host from the group horaedb afterwards.
-# A data node can't be drained. Its shards are unavailable for about 14 s, until the other nodes have them.
+# Removes data nodes:  --limit db4   Remove their hosts from the group horaedb afterwards.
+# In static topology their shards are moved first. In dynamic topology the shards are unavailable for about 14 s, until the other nodes have them.
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}"}
@@ -17,20 +17,37 @@
   tasks:
     - name: Check the request
       block:
-        - name: Refuse to remove a data node with local data
+        - name: Require the data nodes to remove
           ansible.builtin.fail:
-            msg: >-
-              {{ 'In static topology a data node has the only copy of its tables, so none can be removed. Copy the tables to a new cluster first'
-              if preflight_result.topology.topology_type == 'static'
-              else 'Name the data node to remove, and keep at least one: --limit HOST, one of ' ~ groups['horaedb'] | join(', ') }}. No host has been touched.
-          when: preflight_result.topology.topology_type == 'static' or ansible_play_hosts_all | length != 1 or groups['horaedb'] | length < 2
+            msg: "Name the data node to remove, and keep at least one: --limit HOST, one of {{ groups['horaedb'] | join(', ') }}. No host has been touched."
+          when: >-
+            groups['horaedb'] is subset(ansible_play_hosts_all) or (preflight_result.topology.topology_type != 'static' and ansible_play_hosts_all | length > 1)
+          run_once: true
+        - name: Refuse named moves in dynamic topology
+          ansible.builtin.fail: {msg: "horaedb_shard_moves needs static topology. Remove the variable. No host has been touched."}
+          when: preflight_result.topology.topology_type != 'static' and horaedb_shard_moves | default('', true) | length > 0
           run_once: true
 
         - name: Announce the outage
           ansible.builtin.debug: {msg: "The tables on {{ inventory_hostname }} will be unavailable for about 14 s, until the other data nodes have its shards."}
+          when: &is_dynamic preflight_result.topology.topology_type != 'static'
       rescue: &release_lock
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
+
+- name: Move the shards to the other data nodes
+  hosts: horaedb
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Empty the data nodes
+      when: &is_static preflight_result.topology.topology_type == 'static'
+      block:
+        - name: Plan and run the moves
+          ansible.builtin.include_role: {name: horaedb.cluster.shard_move}
+          vars: {shard_move_leaving: "{{ ansible_play_hosts_all }}"}
+          when: inventory_hostname == ansible_play_hosts_all[0]
+      rescue: *release_lock
 
 - name: Remove the data node
   hosts: horaedb
@@ -45,6 +62,10 @@
 
         - name: Stop the node and wait for its shards
           ansible.builtin.import_role: {name: horaedb.cluster.horaedb, tasks_from: take_data_node_out}
+          when: *is_dynamic
+        - name: Check that the node has no shards
+          horaedb.cluster.procedure: {name: assert_empty}
+          when: *is_static
 
         - name: Remove HoraeDB
           ansible.builtin.import_role: {name: horaedb.cluster.horaedb, tasks_from: remove}

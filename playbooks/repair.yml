@@ -6,6 +6,9 @@
     # Preflight must accept the state that an interrupted repair leaves.
     preflight_repair: true
 
+- name: Keep moved shards on their data nodes
+  ansible.builtin.import_playbook: steps/follow_moves.yml
+
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
   vars:

@@ -22,6 +22,8 @@
           horaedb.cluster.procedure:
             name: read_logged_tables
           register: horaedb_logged_tables
+        - name: Find the shards that were moved
+          ansible.builtin.import_role: {name: horaedb.cluster.shard_move, tasks_from: locate}
       rescue: &release_lock
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
@@ -92,6 +94,11 @@
           vars:
             horaedb_cluster_break_lock: "{{ (__operation_cluster.operation or {}).id | default('') }}"
       rescue: *release_lock
+
+- name: Keep moved shards on their data nodes
+  ansible.builtin.import_playbook: steps/follow_moves.yml
+  when: not ansible_check_mode
+  vars: {preflight_restore: true}
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml

@@ -27,7 +27,7 @@
 - name: Restart changed daemons, one host at a time
   ansible.builtin.import_playbook: steps/roll.yml
 
-# Members with a changed client port: role horaemeta. Hosts with a firewall or HTTPS: role access
+# Members with a changed client port: role horaemeta. Hosts with a firewall or HTTPS: role access. One host, after a change of the data nodes
 - name: Offer HTTPS and close former ports
   ansible.builtin.import_playbook: steps/finish_changes.yml
 

@@ -1,6 +1,6 @@
 minor_changes:
   - move.yml - changes data directories, users, addresses and ports that a restart can't change.
-  - replace_member.yml, remove_member.yml, remove_node.yml - add, replace and remove members, and data nodes in dynamic topology.
+  - replace_member.yml, remove_member.yml, remove_node.yml - add, replace and remove members and data nodes.
   - stop.yml, start.yml, destroy.yml - stop, start and remove a whole cluster.
   - playbooks - run your own tasks before and after each host (``horaedb_cluster_hooks``), and pause between hosts (``horaedb_cluster_pause``).
   - site.yml - changes HTTP ports, the members' client port and their names in a rolling restart.

@@ -35,6 +35,18 @@
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
 
+- name: Record the new number of data nodes
+  hosts: "{{ ['horaedb_to_count'] | select('in', groups) }}"
+  <<: *connection
+  any_errors_fatal: true
+  tasks:
+    - name: Resize the static cluster
+      block:
+        # plugins/module_utils/procedures/rebalance.py
+        - name: Write the node count into HoraeMeta's metadata
+          horaedb.cluster.procedure: {name: record_node_count}
+      rescue: *release_lock
+
 - name: Offer HTTPS and remove former firewall rules
   hosts: "{{ ['horaedb_with_access_rules'] | select('in', groups) }}"
   <<: *connection

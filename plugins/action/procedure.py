@@ -23,6 +23,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain im
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables, defaults
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.run_state import RunState
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.worker import end_with_the_run
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import install_package
 
 ROLES = ("horaemeta", "horaedb", "meta_proxy")
 LIMITS = ("ready_timeout", "stop_timeout", "keep_generations")
@@ -48,9 +49,18 @@ class ActionModule(ActionBase):
             context=self._context(state, options["host"], variables),
         )
         module, lock_module = (partial(self._execute_module, "horaedb.cluster." + name, task_vars=variables) for name in ("procedure", "operation"))
-        result.update(continue_operation(module, lock_module, options))
-        if result.get("messages") and constants.DEFAULT_STDOUT_CALLBACK in TEXT_CALLBACKS:
-            Display().display("\n".join(result["messages"]))
+        while True:
+            result.update(continue_operation(module, lock_module, options))
+            if result.get("messages") and constants.DEFAULT_STDOUT_CALLBACK in TEXT_CALLBACKS:
+                Display().display("\n".join(result["messages"]))
+            if "again" not in result:
+                break
+            options["progress"] = result.pop("again")
+        for package in result.get("packages", ()):
+            installation = install_package(self, package, variables)
+            if installation.get("failed"):
+                return dict(installation, msg="%s needs the package %s, which can't be installed: %s" % (options["host"], package, installation.get("msg")))
+            result["changed"] = True
         # The roles register this result in place of their daemon's, from which the journal takes the versions.
         daemons = result.pop("daemons", options["context"]["daemons"])
         if "member" in options["name"]:

@@ -31,7 +31,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_conf
 # Seconds. An election took 4 to 6 s, and 16 s after the leader was killed. Without a leader there is nothing to compare with.
 SETTLE = 20
 # The result if the cluster wasn't read.
-UNREAD = {"lives": False, "leader": None, "hung": [], "down": [], "silent_nodes": [], "away": [], "former_owners": [], "lost": []}
+UNREAD = {"lives": False, "leader": None, "hung": [], "down": [], "silent_nodes": [], "away": [], "former_owners": [], "lost": [], "resized": False}
 
 
 class ActionModule(ActionBase):

@@ -44,6 +44,7 @@ notes:
   - C(restarts) - The hosts to restart, with their groups for C(add_host).
   - C(stale_hosts DAEMON) - The hosts on which the daemon needs a restart, the leader last.
   - C(topology) - The topology as JSON, with the names and ports that this run has changed.
+  - C(transfer_key) - A new key for the move of a shard.
   - C(users_configs) - The users file for HoraeDB's generation.
   - C(users_file_problems) - The problems with the operator's own users file.
   - C(users_volumes) - The options that mount the operator's own users file into the container.

@@ -12,7 +12,7 @@ short_description: "Internal: run a procedure of the roles on one host"
 version_added: 0.6.0
 description:
   - Runs one function of C(plugins/module_utils/procedures). Every procedure can be repeated after an interruption.
-  - The action plugin sets all options except O(name) and O(options) from the results of the role preflight and of the daemons' roles.
+  - The action plugin sets all options except O(name), O(options) and the secrets from the results of the role preflight and of the daemons' roles.
 author: the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment: [horaedb.cluster.clock, horaedb.cluster.internal]
 options:
@@ -22,6 +22,13 @@ options:
   topology: {description: The cluster model., type: dict, required: true}
   operation: {description: The operation that holds the lock., type: dict}
   context: {description: Further fields of the class C(Context)., type: dict, default: {}}
+  login:
+    description: A user of HoraeDB, to test moved tables.
+    type: dict
+    suboptions:
+      username: {description: The name., type: str}
+      password: {description: The password., type: str}
+  transfer_key: {description: The key and the certificate for the move of a shard., type: str}
   progress: {description: The completed steps of an unfinished procedure., type: dict, default: {}}
 """
 
@@ -34,6 +41,14 @@ unfinished: {description: The options with which to resume the procedure., retur
 hung: {description: Hosts of hung members., returned: with RV(unfinished), type: list, elements: str}
 is_done: {description: An earlier run has replaced the data of the data node., returned: by the checks of a lost disk, type: bool}
 shards: {description: The tables of each shard according to the log., returned: by C(read_logged_tables), type: dict}
+again: {description: The progress with which the action plugin repeats the call., returned: during a long copy, type: dict}
+packages: {description: Packages that the action plugin installs., returned: by C(find_programs), type: list, elements: str}
+interrupted: {description: The hosts of an unfinished move., returned: by C(check_request), type: list, elements: str}
+disk: {description: The sizes of the shards and the free space., returned: by C(measure_shards), type: dict}
+moves: {description: The planned moves of shards., returned: by C(plan_moves), type: list, elements: dict}
+hosts: {description: The sources and targets of these moves., returned: by C(plan_moves), type: list, elements: str}
+notes: {description: The data node's notes about moved shards., returned: by C(read_move_notes), type: dict}
+places: {description: The host of each moved shard., returned: by C(locate_moved_shards), type: dict}
 messages: {description: Information for the operator., returned: always, type: list, elements: str}
 kind: {description: The kind of failure., returned: failure, type: str}
 """
@@ -75,11 +90,14 @@ def main() -> None:
             topology={"type": "dict", "required": True},
             operation={"type": "dict"},
             context={"type": "dict", "default": {}},
+            login={"type": "dict", "options": {"username": {"type": "str"}, "password": {"type": "str", "no_log": True}}},
+            transfer_key={"type": "str", "no_log": True},
             progress={"type": "dict", "default": {}},
         ),
         supports_check_mode=True,
     )
     params = module.params
+    user = params["login"] or {}
     context = Context(
         Topology.from_dict(params["topology"]),
         params["host"],
@@ -87,6 +105,8 @@ def main() -> None:
         module.check_mode,
         journal.Operation.from_dict(params["operation"]) if params["operation"] else None,
         journal.clock(params["now"]),
+        login=(user["username"], user["password"] or "") if user.get("username") else None,
+        transfer_key=params["transfer_key"] or "",
         progress=params["progress"],
         **params["context"],
     )

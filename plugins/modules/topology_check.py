@@ -191,6 +191,10 @@ lost:
   returned: always
   type: list
   elements: int
+resized:
+  description: Whether a static cluster gains or loses data nodes with this inventory.
+  returned: always
+  type: bool
 msg:
   description: The errors, one line each, or the variable and host that can't be evaluated.
   returned: failure

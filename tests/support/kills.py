@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import signal
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -44,13 +45,14 @@ NODE_DAEMONS = ("horaedb-meta-proxy", "horaedb")
 # Starts a run, given the arguments kill_at and kill_after of playbook.run.
 Start = Callable[[Callable[[str], bool], float], Run]
 
-# Python loads this on a host. It kills a module that calls the function, and removes itself.
+# Python loads this on a host. It sends a signal to a module that calls the function, and removes itself.
 TRAP = """
 import os, sys
 def profile(frame, event, _argument):
     if event == "call" and frame.f_code.co_name == %r and "horaedb" in frame.f_code.co_filename:
         os.unlink(__file__[:-2] + "pth")
-        os.kill(os.getpid(), 9)
+        sys.setprofile(None)
+        os.kill(os.getpid(), %d)
 if sys.argv == [""]:
     sys.setprofile(profile)
 """
@@ -58,9 +60,23 @@ if sys.argv == [""]:
 
 def inside_procedure(host: Any, name: str, function: str) -> tuple[str]:
     """Kill the next module on the host `name` that calls `function`. Return the output at which to kill its controller."""
-    path = "/usr/lib/python3/dist-packages/trap_" + function
-    host.check_output("mkdir -p %s && echo %s >%s.py && echo import trap_%s >%s.pth", os.path.dirname(path), TRAP % function, path, function, path)
+    _set_trap(host, function, signal.SIGKILL)
     return ("fatal: [%s]" % name,)
+
+
+@contextlib.contextmanager
+def paused_at(host: Any, function: str) -> Iterator[Callable[[], None]]:
+    """Stop the next module that calls `function`, until the end of the block. Yield a function that waits for this."""
+    _set_trap(host, function, signal.SIGSTOP)
+    try:
+        yield lambda: until(lambda: "no module has called " + function if host.run("pgrep --runstates T " + MODULES).rc else None, 240, 0.5)
+    finally:
+        host.run("pkill -CONT --runstates T " + MODULES)
+
+
+def _set_trap(host: Any, function: str, number: int) -> None:
+    path = "/usr/lib/python3/dist-packages/trap_" + function
+    host.check_output("mkdir -p %s && echo %s >%s.py && echo import trap_%s >%s.pth", os.path.dirname(path), TRAP % (function, number), path, function, path)
 
 
 class Sequences:

@@ -16,7 +16,10 @@ HOSTS, CONTROLLER = "module_utils", "plugin_utils"
 
 # From the bottom to the top. A package only imports packages in earlier entries.
 ORDER = {
-    HOSTS: ("errors", "common model", "api", "records storage", "health", "leadership scheduling", "repair verification service recovery", "procedures firewall"),
+    HOSTS: (
+        *("errors", "common model", "api", "records storage", "health", "leadership scheduling"),
+        *("repair verification service recovery", "rebalance", "procedures firewall"),
+    ),
     CONTROLLER: ("schema", "render service remote", "inventory", "operation playbook", "artifacts", "preflight", "adopt bundle status"),
 }
 LAYERS = {"%s.%s" % (side, name): (side, height) for side, entries in ORDER.items() for height, names in enumerate(entries) for name in names.split()}

@@ -67,6 +67,14 @@ def test_an_upgrade_is_completed_after_its_controller_was_killed(operator, clust
     assert leftovers(on, places) == []
 
 
+def test_a_shard_moves_to_another_data_node(operator, cluster, load):
+    """The later tests kill its new node, and restore both nodes."""
+    shard = min(shard for shard, host in cluster.assert_whole().items() if host == "db2")
+    with load.phase("`rebalance.yml`, one shard"):
+        operator.done("rebalance", extra={"horaedb_shard_moves": "%d:db1" % shard})
+    assert cluster.assert_whole()[shard] == "db1"
+
+
 def test_a_data_node_is_rebooted(operator, load, machines):
     boot = machines.boot_id("db1")
     with load.phase("`downtime.yml` with a reboot, db1"):

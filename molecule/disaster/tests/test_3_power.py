@@ -24,7 +24,7 @@ def test_the_whole_cluster_is_stopped_and_started(operator: Operator, cluster: C
         operator.done("start")
         assert cluster.assert_whole() == view
         until(load.writer.refused, 30)
-    operator.refused("remove_node", "--limit", "db1", expect=("static topology", "only copy of its tables", "No host has been touched"))
+    operator.refused("remove_node", expect=("keep at least one", "No host has been touched"))
     assert operator.done("site").changed == 0
 
 

@@ -107,8 +107,8 @@ RUNNING = [
         Case("live.keeper-state", ["/var/lib/horaedb-shard-keeper"], {"shard_keeper_state_dir": "/srv/keeper", "horaedb_http_port": 15440}),
     ),
     (
-        Case("live.node-count", ["3", "4", COUNT], {COUNT: 4}),
-        Case("live.nodes-added", ["{spare}:8831", "{db1}:8831, {db2}:8831, {db3}:8831"], groups=WITH_SPARE),
+        Case("live.nodes-removed", ["{db3}:8831", "remove_node"]),
+        Case("live.nodes-added", ["{spare}:8831", "{db1}:8831, {db2}:8831, {db3}:8831"], groups={"horaedb": ["db1", "db2", "spare"]}),
     ),
     # A separate run: without the leader in the inventory, preflight can't read the cluster's data nodes.
     (Case("live.member-removed", ["meta3", "http://{meta3}:2380"], groups={"horaemeta": ["meta1", "meta2"]}),),

@@ -48,6 +48,7 @@ class TableEntry:
     id: int
     name: str
     created: float = 0.0
+    schema_id: int = 0
 
 
 class HoraeMeta:
@@ -93,6 +94,11 @@ class HoraeMeta:
     def transfer_shard(self, cluster: str, shard: int, node: str) -> None:
         """Start moving a shard to a data node. Success doesn't mean that the shard will be opened there."""
         body = {"clusterName": cluster, "shardID": shard, "OldLeaderNodeName": "", "newLeaderNodeName": node}
+        self._request("POST", "/api/v1/transferLeader", body)
+
+    def close_shard(self, cluster: str, shard: int, node: str) -> None:
+        """Start closing a shard on a data node. The API only has transfers, so this one leads to an address that no node can have."""
+        body = {"clusterName": cluster, "shardID": shard, "OldLeaderNodeName": node, "newLeaderNodeName": "127.0.0.1:0"}
         self._request("POST", "/api/v1/transferLeader", body)
 
     def delete_table(self, cluster: str, table: str) -> None:
@@ -200,4 +206,4 @@ def _parse_tables(data: Any) -> Dict[int, Tuple[TableEntry, ...]]:
 
 
 def _parse_table(entry: Any) -> TableEntry:
-    return TableEntry(id=int(entry["ID"]), name=str(entry["Name"]), created=int(entry.get("CreatedAt", 0)) / 1000)
+    return TableEntry(id=int(entry["ID"]), name=str(entry["Name"]), created=int(entry.get("CreatedAt", 0)) / 1000, schema_id=int(entry.get("SchemaID", 0)))

@@ -23,6 +23,11 @@ def maps_prefix(root_path: str, cluster_id: int) -> str:
     return "%s/v1/cluster/%020d/cluster_view/" % (root_path, cluster_id)
 
 
+def cluster_key(root_path: str, cluster_id: int) -> str:
+    """Return the key of a cluster's settings."""
+    return "%s/v1/cluster/info/%020d" % (root_path, cluster_id)
+
+
 def nodes_prefix(root_path: str, cluster_id: int) -> str:
     """Return the prefix of the data nodes' records, which change with each heartbeat."""
     return "%s/v1/cluster/%020d/node/" % (root_path, cluster_id)

@@ -17,7 +17,7 @@ from typing import Any, Dict, Mapping, Optional, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment, ShardMove
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.cures import Cured
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtime
 
@@ -153,6 +153,10 @@ class Observation:
         return next((n for n in self.nodes if n.host == host), None)
 
     @property
+    def record(self) -> Optional[Assignment]:
+        return self.cluster.record if self.cluster else None
+
+    @property
     def silent_nodes(self) -> Tuple[str, ...]:
         """Hosts of the data nodes that don't answer."""
         return tuple(node.host for node in self.nodes if not node.reachable)
@@ -236,7 +240,9 @@ def _cluster(data: Mapping[str, Any]) -> ClusterStatus:
     if fields.get("entry") is not None:
         fields["entry"] = ClusterEntry(**_known_fields(ClusterEntry, fields["entry"]))
     if fields.get("record") is not None:
-        fields["record"] = Assignment(**_by_shard(_known_fields(Assignment, fields["record"]), "shards"))
+        record = _by_shard(_known_fields(Assignment, fields["record"]), "shards")
+        record["moving"] = record.get("moving") and ShardMove(**record["moving"])
+        fields["record"] = Assignment(**record)
     fields["downtimes"] = {host: Downtime(**_known_fields(Downtime, entry)) for host, entry in (fields.get("downtimes") or {}).items()}
     fields["cures"] = tuple(Cured(**_known_fields(Cured, entry)) for entry in fields.get("cures") or ())
     return ClusterStatus(**fields)

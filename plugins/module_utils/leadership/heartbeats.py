@@ -95,6 +95,12 @@ def wait_for_gap(topology: Topology, leader: Member, timeout: float = REQUEST_TI
     return length
 
 
+def delay_until_gap(arrivals: List[float], period: float, now: float) -> float:
+    """Return the seconds until the next moment that has no heartbeat near it, or 0 if there is none. For a move that can't wait for the largest gap."""
+    delays = sorted([0.0, *((arrival + AFTER - now) % period for arrival in arrivals)])
+    return next((delay for delay in delays if all(GAP <= (arrival - now - delay) % period <= period - POLL_INTERVAL for arrival in arrivals)), 0.0)
+
+
 def largest_gap(arrivals: List[float], period: float) -> Tuple[float, float]:
     """Return the start and the length of the longest time without heartbeats, if each repeats after `period`."""
     phases = sorted(arrival % period for arrival in arrivals)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, TypeVar, cast
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
@@ -65,6 +66,9 @@ class Context:
     # The hosts of this play, in their order, and the data nodes that the playbook has selected for a restart.
     play_hosts: Sequence[str] = ()
     restarted_nodes: Sequence[str] = ()
+    # Secrets for the move of a shard.
+    login: Optional[Login] = None
+    transfer_key: str = ""
     # Results of completed steps, kept while the procedure waits for a task on a member's host.
     progress: Dict[str, Any] = field(default_factory=dict)
     changed: bool = False

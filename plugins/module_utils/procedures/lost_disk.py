@@ -15,6 +15,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import RE
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import settled
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.summary import summary
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restore_moves import tables_missing_in_copy
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, work_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.lost_tables import NodeTables
@@ -24,7 +25,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk
 SETTLE = 12
 
 
-def check_restore(context: Context, archive: str) -> Dict[str, bool]:
+def check_restore(context: Context, archive: str, confirmation: str = "") -> Dict[str, bool]:
     """Refuse to restore `archive` unless the node needs it and it is a complete copy of this node."""
     host, name = context.host, os.path.basename(archive)
     if _is_done(context, "restore %s from %s" % (host, archive)):
@@ -37,7 +38,13 @@ def check_restore(context: Context, archive: str) -> Dict[str, bool]:
         _refuse("other_node", "%s is a copy of %s, not of %s. Choose a copy of %s" % (name, origin[1], host, host))
     with work_lock.locked(create=False):
         data_copy.refuse_mounts(context.data_dirs)
-        data_copy.verify(archive, context.data_dirs)
+        missing = tables_missing_in_copy(context, archive, data_copy.verify(archive, context.data_dirs))
+    if missing and confirmation != host:
+        _refuse(
+            "before_move",
+            "%s was saved before these tables were moved to %s: %s. Choose a newer copy, or see docs/backup.md. "
+            "To delete them, add -e horaedb_lost_disk=%s -e horaedb_forget_tables=%s" % (name, host, ", ".join(missing), host, host),
+        )
     return {}
 
 

@@ -22,6 +22,7 @@ def procedure(name: str) -> Callable[..., Any]:
 
 
 def _other_procedures() -> List[Callable[..., Any]]:
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import move_shard, rebalance, restore_moves
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.accounts import create_account
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.downtime import (
         return_data_node,
@@ -53,4 +54,8 @@ def _other_procedures() -> List[Callable[..., Any]]:
         *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member),
         *(plan_repair, restart_for_repair, restore_shards, read_logged_tables, list_newer_tables),
         *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data, configure_selinux),
+        *(rebalance.check_request, rebalance.measure_shards, rebalance.plan_moves, rebalance.find_programs, rebalance.assert_empty),
+        *(move_shard.begin_move, move_shard.offer_shard, move_shard.copy_shard, move_shard.switch_shard, move_shard.end_move),
+        *(restore_moves.read_move_notes, restore_moves.locate_moved_shards, restore_moves.follow_moves, restore_moves.release_moved_shards),
+        *(restore_moves.adjust_replaced_disk, rebalance.record_node_count),
     ]

@@ -11,7 +11,7 @@ afterwards. In etcd the record is replicated and part of each snapshot, and cont
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from typing import Callable, Collection, Mapping, Optional, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, Patience, through_any
@@ -21,12 +21,27 @@ VERSION = 1
 
 
 @dataclass(frozen=True)
+class ShardMove:
+    """An unfinished move between two data nodes, by their names. operation: ID of the only run that may give the shard to the target, or empty."""
+
+    shard: int
+    source: str
+    target: str
+    operation: str = ""
+
+    def describe(self, topology: Topology) -> str:
+        hosts = {node.name: node.host for node in topology.nodes}
+        return "the move of shard %d from %s to %s" % (self.shard, hosts.get(self.source, self.source), hosts.get(self.target, self.target))
+
+
+@dataclass(frozen=True)
 class Assignment:
     """The shards of a verified cluster. Without a time stamp, so that the record of an unchanged cluster doesn't change.
 
     renamed: new name of a data node -> its former name, during a move. The next final test removes it.
 
     to_restart: names of data nodes that had shards of an absent node and returned them: health/moved_shards.py.
+    moving: the unfinished move. At each of its steps, `shards` names the node with the valid files. moved: the shards of all moves so far.
     """
 
     cluster: str
@@ -35,6 +50,18 @@ class Assignment:
     nodes: Tuple[str, ...]
     renamed: Mapping[str, str] = field(default_factory=dict)
     to_restart: Tuple[str, ...] = ()
+    moving: Optional[ShardMove] = None
+    moved: Tuple[int, ...] = ()
+
+    def with_move(self, move: ShardMove) -> Assignment:
+        """Return the record with this move, unless it has another move or another source."""
+        if self.moving or self.shards[move.shard] != move.source:
+            return self
+        return replace(self, moving=move, moved=tuple(sorted({*self.moved, move.shard})))
+
+    def frozen(self) -> Assignment:
+        """Return the record with a move that can't proceed. An interrupted run may still be working on it."""
+        return replace(self, moving=self.moving and replace(self.moving, operation=""))
 
     def rename(self, former: str, name: str) -> Assignment:
         def new_name(node: str) -> str:
@@ -42,7 +69,8 @@ class Assignment:
 
         shards = {shard: new_name(node) for shard, node in self.shards.items()}
         nodes, to_restart = tuple(map(new_name, self.nodes)), tuple(map(new_name, self.to_restart))
-        return replace(self, shards=shards, nodes=nodes, renamed={**self.renamed, name: former}, to_restart=to_restart)
+        moving = self.moving and replace(self.moving, source=new_name(self.moving.source), target=new_name(self.moving.target))
+        return replace(self, shards=shards, nodes=nodes, renamed={**self.renamed, name: former}, to_restart=to_restart, moving=moving)
 
     def known_to(self, names: Collection[str]) -> Assignment:
         """Return the record for a cluster with these data nodes. If a move was reverted, restore the node's former name."""
@@ -62,6 +90,8 @@ class Assignment:
                 "nodes": list(self.nodes),
                 **({"renamed": dict(self.renamed)} if self.renamed else {}),
                 **({"to_restart": list(self.to_restart)} if self.to_restart else {}),
+                **({"moving": asdict(self.moving)} if self.moving else {}),
+                **({"moved": list(self.moved)} if self.moved else {}),
             },
             indent=indent,
         )
@@ -80,6 +110,8 @@ class Assignment:
                     nodes=tuple(str(node) for node in data["nodes"]),
                     renamed={str(name): str(former) for name, former in data.get("renamed", {}).items()},
                     to_restart=tuple(str(node) for node in data.get("to_restart", ())),
+                    moving=ShardMove(**data["moving"]) if "moving" in data else None,
+                    moved=tuple(int(shard) for shard in data.get("moved", ())),
                 )
         except (AttributeError, KeyError, TypeError, ValueError) as error:
             raise ValueError("it isn't a record of shard assignments (%s: %s)" % (type(error).__name__, error)) from None
@@ -89,6 +121,12 @@ class Assignment:
 def key(cluster: str) -> str:
     """Return the record's key. HoraeMeta ignores keys outside its root path."""
     return "/ansible/horaedb.cluster/%s/assignment" % cluster
+
+
+def read(topology: Topology, timeout: float) -> Optional[Assignment]:
+    """Return the record, if there is one. Raises CallFailed, and ValueError if it can't be read."""
+    stored = through_any(topology, timeout, lambda etcd: etcd.get(key(topology.cluster)), Patience())
+    return Assignment.from_json(stored.value).known_to([node.name for node in topology.nodes]) if stored else None
 
 
 def write(topology: Topology, record: Assignment, revision: int, timeout: float) -> bool:

@@ -187,13 +187,18 @@ def _saved(archive: str) -> List[str]:
     if saved:
         return saved
     # Copies made by earlier releases have no list of directories. In a tar file, a directory comes before its files.
+    for name in list_entries(archive):
+        if not saved or not name.startswith(saved[-1] + "/"):
+            saved.append(name.rstrip("/"))
+    return saved
+
+
+def list_entries(archive: str) -> List[str]:
+    """Return the absolute paths in the archive. Directories end with a slash."""
     result = subprocess.run([*TAR, "--list", "--quoting-style=literal", "--file=" + archive], capture_output=True, check=False)
     if result.returncode != 0:
         raise CopyRefused("%s can't be read: %s" % (archive, _last_line(result.stderr)))
-    for name in result.stdout.decode(errors="replace").splitlines():
-        if not saved or not ("/" + name).startswith(saved[-1] + "/"):
-            saved.append("/" + name.rstrip("/"))
-    return saved
+    return ["/" + name for name in result.stdout.decode(errors="replace").splitlines()]
 
 
 def restore(archive: str, paths: Sequence[str], user: str, time: str) -> str:

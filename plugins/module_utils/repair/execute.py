@@ -16,6 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.shard_map import MapRefused
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import left_dynamic, static
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan as repair_plan
@@ -85,6 +86,9 @@ class Repair:
         started = time.monotonic()
         self.end_interrupted()
         observation, plan = self.plan()
+        if observation.record and observation.record.moving:
+            assignment.change(self.topology, assignment.Assignment.frozen, self.request_timeout)
+            observation, plan = self.plan()
         if plan.dynamic_left:
             # end_interrupted() didn't see it a moment ago.
             raise NotRestored("an interrupted repair left the topology type dynamic. Run the repair again now: %s" % repair_plan.PLAYBOOK)

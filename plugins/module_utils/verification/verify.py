@@ -190,6 +190,8 @@ def assignment_of(topology: Topology, observation: Observation) -> Assignment:
         shards={shard: names[0] for shard, names in sorted(shard_map.items())},
         nodes=tuple(node.name for node in topology.nodes),
         to_restart=tuple(node.name for node in topology.nodes if node.host in moved_shards.gave_back(topology, observation)),
+        moving=observation.record.moving if observation.record else None,
+        moved=observation.record.moved if observation.record else (),
     )
 
 

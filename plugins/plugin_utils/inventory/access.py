@@ -22,6 +22,7 @@ DEFAULTS: Mapping[str, Any] = {
     "horaedb_tls_certificate": "",
     "horaedb_tls_key": "",
     "horaedb_tls_port": 5443,
+    "horaedb_transfer_port": 8873,
 }
 PROTOCOLS = ("http", "https", "grpc", "mysql", "postgresql")
 
@@ -37,11 +38,12 @@ class Access:
     protocols: Optional[list[str]]
     has_tls: bool
     tls_port: int
+    transfer_port: int
 
     @classmethod
     def from_variables(cls, values: Mapping[str, Any]) -> Access:
         """`values` has the keys of DEFAULTS. Values of a wrong type count as unset, because the rule value.type reports them."""
-        firewall, port = values["horaedb_cluster_firewall"], str(values["horaedb_tls_port"]).strip()
+        firewall = values["horaedb_cluster_firewall"]
         return cls(
             firewall=None if firewall is None else _is_true(firewall),
             open_ports=_is_true(values["horaedb_cluster_open_ports"]),
@@ -49,7 +51,8 @@ class Access:
             clients=_texts(values["horaedb_clients"]),
             protocols=_texts(values["horaedb_client_protocols"]),
             has_tls=bool(values["horaedb_tls_certificate"]),
-            tls_port=int(port) if port.isdecimal() else DEFAULTS["horaedb_tls_port"],
+            tls_port=_port(values, "horaedb_tls_port"),
+            transfer_port=_port(values, "horaedb_transfer_port"),
         )
 
     def node_ports(self, node: Node) -> dict[str, int]:
@@ -76,7 +79,7 @@ class Access:
         if node:
             ports = self.node_ports(node)
             client_ports = [ports[protocol] for protocol in self.client_protocols(node) if protocol in ports]
-            rules.append({"name": "nodes", "ports": [node.http_port, node.grpc_port], "hosts": cluster})
+            rules.append({"name": "nodes", "ports": [node.http_port, node.grpc_port, *([self.transfer_port] if topology.static else [])], "hosts": cluster})
             rules.append({"name": "clients", "ports": client_ports, "networks": self.clients or [], "public": self.clients is None})
             all_ports += ports.values()
         rules.append({"name": "administrators", "ports": all_ports, "networks": self.administrators})
@@ -91,6 +94,11 @@ def advertised_addresses(topology: Topology) -> dict[str, list[str]]:
     for node in topology.nodes:
         addresses[node.host] += [node.address, node.server_addr]
     return {host: sorted(set(names)) for host, names in addresses.items()}
+
+
+def _port(values: Mapping[str, Any], name: str) -> int:
+    text = str(values[name]).strip()
+    return int(text if text.isdecimal() else DEFAULTS[name])
 
 
 def _is_true(value: Any) -> bool:

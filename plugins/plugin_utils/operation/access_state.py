@@ -84,6 +84,13 @@ class AccessState(RunState):
             passwords = next((content for content in self._users_files().values() if isinstance(content, dict)), {})
         return next(({"username": name, "password": password} for name, password in passwords.items()), {})
 
+    def transfer_key(self) -> str:
+        """A new key for the move of a shard."""
+        # The import takes time, and few runs need it.
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation import transfer_key
+
+        return transfer_key.create()
+
     def users_file_problems(self) -> dict[str, str]:
         """The problem with the operator's own users file, by data node."""
         files = self._users_files()

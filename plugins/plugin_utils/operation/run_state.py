@@ -89,7 +89,7 @@ class RunState:
 
     def is_unchanged(self) -> bool:
         """True if this run has changed nothing on a running cluster."""
-        has_work = any(re.match("hora.*_to_(restart|take_out|move|replace|close_ports|plan_repair)", group) for group in self._groups)
+        has_work = any(re.match("hora.*_to_(restart|take_out|move|replace|close_ports|plan_repair|count)", group) for group in self._groups)
         daemons = role_results.daemons_in_use(self._groups["all"], self._hostvars)
         return bool(self.preflight.get("lives")) and not has_work and daemons["before"] == daemons["after"]
 
@@ -102,7 +102,7 @@ class RunState:
         return role_results.roll_order(self._groups.get(daemon, []), self._hostvars, results, self.value("operation_restart_all", False))
 
     def restarts(self) -> list[dict[str, str]]:
-        """Select the daemons to restart, and the members that close their former client port afterwards."""
+        """Select the daemons to restart, the members that close their former client port afterwards, and the host that records a new node count."""
         topology = json.loads(self.topology())
         # Data nodes outside of this run still use the former port. For an external load balancer, the operator has to confirm the switch.
         is_switched = topology["meta_endpoint"] in ("proxy", "direct") or boolean(self.value("horaedb_cluster_close_former_ports", False))
@@ -112,6 +112,7 @@ class RunState:
             horaemeta_to_restart=self.stale_hosts("horaemeta"),
             horaedb_to_restart=self.stale_hosts("horaedb"),
             horaemeta_to_close_ports=self._in_order("horaemeta", closing),
+            horaedb_to_count=self.hosts[:1] if self.preflight.get("resized") else [],
         )
 
     def moves(self) -> list[dict[str, str]]:

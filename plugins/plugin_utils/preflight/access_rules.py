@@ -52,6 +52,7 @@ def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> lis
         rules = [wrong_source, ssh_port, container_network, balancer]
         if topology.node(host):
             rules += [wrong_user, users_twice, plain_passwords, protocol_without_login, unused_clients, wrong_protocol, wrong_certificate, tls_port]
+            rules += [transfer_port] if topology.static else []
             # These rules import the slow library cryptography.
             rules += [future_certificate, certificate_expires, certificate_name] if values[host]["horaedb_tls_certificate"] else []
         findings += [finding for check in rules for finding in check(HostAccess(topology, host, values[host]))]
@@ -233,10 +234,26 @@ def certificate_name(subject: HostAccess) -> Faults:
 
 @rule("tls.port")
 def tls_port(subject: HostAccess) -> Faults:
-    topology, access = subject.topology, subject.access
-    ports = {name: port for daemon in (topology.member(subject.host), topology.node(subject.host)) if daemon for name, port in daemon.ports.items()}
-    users_of_port = [name for name, port in {**ports, "meta_proxy_port": topology.proxy_port}.items() if port == access.tls_port]
+    access = subject.access
+    users_of_port = _users_of_port(subject, access.tls_port)
     if access.has_tls and not 1024 <= access.tls_port <= 65535:
         yield (subject.host,), "horaedb_tls_port is %d, but the proxy doesn't run as root." % access.tls_port, "Choose a port from 1024 to 65535."
     elif access.has_tls and users_of_port:
         yield (subject.host,), "horaedb_tls_port and %s are both %d." % (users_of_port[0], access.tls_port), "Change one of them."
+
+
+@rule("transfer.port")
+def transfer_port(subject: HostAccess) -> Faults:
+    value, port = subject.values["horaedb_transfer_port"], subject.access.transfer_port
+    # A daemon may have had the default port before the collection moved shards. The move itself reports that.
+    users_of_port = _users_of_port(subject, port) if port != DEFAULTS["horaedb_transfer_port"] else []
+    if str(value).startswith("-") or not 1024 <= port <= 65535:
+        yield (subject.host,), "horaedb_transfer_port is %s, but the transfer doesn't run as root." % value, "Choose a port from 1024 to 65535."
+    elif users_of_port:
+        yield (subject.host,), "horaedb_transfer_port and %s are both %d." % (users_of_port[0], port), "Change one of them."
+
+
+def _users_of_port(subject: HostAccess, number: int) -> list[str]:
+    topology = subject.topology
+    ports = {name: port for daemon in (topology.member(subject.host), topology.node(subject.host)) if daemon for name, port in daemon.ports.items()}
+    return [name for name, port in {**ports, "meta_proxy_port": topology.proxy_port}.items() if port == number]

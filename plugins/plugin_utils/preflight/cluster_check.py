@@ -61,6 +61,8 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
     if args["repair"]:
         # A downtime can't be ended before the interrupted repair.
         ignored_rules = [live_rules.downtime.id] if any(finding.rule == live_rules.topology_type.id for finding in findings) else []
+        if any(state.restored for state in states.values()):  # the metadata may be older than a change of the data nodes
+            ignored_rules += [live_rules.nodes_added.id, live_rules.nodes_removed.id]
         findings = [finding for finding in findings if finding.rule not in (*live_rules.PENDING, *ignored_rules)]
     findings = live_rules.expected(findings, topology, observed, args["replaced"])
     moving = running_rules.moving(topology, states, args["moved"])
@@ -74,6 +76,8 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
         findings += run_rules.forks(topology, observed, this_run.forks)
         findings += run_rules.serial(topology, observed, this_run.starting, this_run.waiting)
         findings += run_rules.limit(topology, states, args["replaced"]) if this_run.limited else []
+        if this_run.limited and observed.record and not args["repair"]:
+            findings += run_rules.partial_join(topology, [node.host for node in live_rules.added_nodes(topology, observed)], this_run.hosts)
         # A repair or a restore completes the interrupted restore.
         findings += run_rules.restored(states) if not (args["repair"] or args["restore"]) else []
     if args["storage"]:
@@ -105,5 +109,6 @@ def facts(topology: Topology, observed: Observation, run_hosts: Sequence[str]) -
         "silent_nodes": list(observed.silent_nodes),
         "away": live_rules.away(topology, down, run_hosts),
         "former_owners": list(moved_shards.former_owners(topology, observed, observed.silent_nodes)),
+        "resized": live_rules.is_resized(topology, observed),
         "lost": sorted(plan.plan(topology, observed).lost),
     }

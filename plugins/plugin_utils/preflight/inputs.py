@@ -46,6 +46,9 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_repair": {"type": "bool", "description": "False: no playbook but repair.yml restores forgotten shards. See also shard_keeper_repair."},
     "horaedb_repair_from_evidence": {"type": "bool", "description": "repair.yml: accept the assignment that was derived from the data on the disks."},
     "horaedb_assignment_file": {"type": "path", "description": "repair.yml: JSON file with the inventory host of each shard, if there is no record of them."},
+    "horaedb_shard_moves": {"type": "str", "description": "rebalance.yml and remove_node.yml: shards with their new data nodes, such as `3:db4,5:db1`."},
+    "horaedb_transfer_limit": {"type": "int", "description": "rebalance.yml and remove_node.yml: MiB per second for the copy, 50 by default. 0: no limit."},
+    "horaedb_transfer_port": {"type": "int", "description": "The port on which a data node offers a shard's files during its move, 8873 by default."},
     "horaemeta_replace": {
         "type": "str",
         "description": "replace_member.yml: inventory names of hosts whose member is new or has lost its data, separated by commas.",
@@ -91,7 +94,10 @@ INPUTS: dict[str, dict[str, Any]] = {
         "type": "str",
         "description": "repair.yml: inventory names of data nodes whose missing tables HoraeMeta may forget, separated by commas.",
     },
-    "horaedb_lost_disk": {"type": "str", "description": "replace_disk.yml: inventory name of the data node whose tables may be forgotten, as consent."},
+    "horaedb_lost_disk": {
+        "type": "str",
+        "description": "replace_disk.yml and restore_data.yml: inventory name of the data node whose tables may be forgotten, as consent.",
+    },
     "horaedb_cluster_status_file": {"type": "path", "description": "status.yml: file on the controller that gets the state as JSON."},
     "horaedb_cluster_status_format": {
         "type": "str",

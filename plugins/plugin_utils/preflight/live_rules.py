@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Rules that compare the topology with the running cluster and with the hosts' disks. Pure.
 
-An existing cluster can't be changed by configuration: HoraeMeta silently ignores a new node count,
+An existing cluster can't be changed by configuration: HoraeMeta silently ignores a new
 shard total or topology type. So these rules refuse a difference instead of "applying" it.
 """
 
@@ -15,8 +15,8 @@ from typing import Dict, List, Optional, Sequence, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Faults, Finding, rule
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, rule
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import PLAYBOOK
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import running_rules
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.running_rules import States, runs_with
@@ -40,8 +40,8 @@ def _entry(observed: Observation) -> Optional[ClusterEntry]:
 @rule("live.node-count")
 def node_count(topology: Topology, observed: Observation, _states: States) -> Faults:
     entry = _entry(observed)
-    # A dynamic cluster grows, and the derived count with it. The count only matters when the cluster is created.
-    if entry and not (entry.topology_type == "dynamic" and topology.node_count == len(topology.nodes)):
+    # The count only matters until the first assignment of the shards. Afterwards it follows the inventory.
+    if entry and not ((entry.topology_type == "dynamic" or observed.record) and topology.node_count == len(topology.nodes)):
         yield from _changed(entry, topology.node_count, entry.min_node_count, "horaemeta_default_cluster_node_count")
 
 
@@ -97,35 +97,59 @@ def _recorded_static(observed: Observation) -> bool:
 
 
 def _static_nodes(observed: Observation) -> Tuple[str, ...]:
-    """Return the nodes of an initialised static cluster, else none. A new node would never get shards there, and a removed node takes its shards with it."""
+    """Return the nodes of an initialised static cluster, else none."""
     entry = _entry(observed)
     return known_nodes(observed) if entry and entry.topology_type == "static" else ()
+
+
+def added_nodes(topology: Topology, observed: Observation) -> List[Node]:
+    """Return the data nodes that are new to a static cluster."""
+    static_nodes = _static_nodes(observed)
+    return [node for node in topology.nodes if static_nodes and node.name not in static_nodes]
+
+
+def is_resized(topology: Topology, observed: Observation) -> bool:
+    """Return whether a verified static cluster gains or loses data nodes."""
+    entry = _entry(observed)
+    return bool(topology.static and entry and observed.record and (entry.min_node_count != topology.node_count or added_nodes(topology, observed)))
+
+
+def _missing_owners(topology: Topology, observed: Observation) -> List[str]:
+    """Return the nodes that have shards of a static cluster and aren't in the inventory."""
+    view = (observed.cluster.view if observed.cluster else None) or {}
+    owners = {*(name for names in view.values() for name in names), *(observed.record.shards.values() if observed.record else ())}
+    return [name for name in _static_nodes(observed) if name in owners and topology.node_named(name) is None]
 
 
 @rule("live.nodes-added")
 def nodes_added(topology: Topology, observed: Observation, _states: States) -> Faults:
     entry, static_nodes = _entry(observed), _static_nodes(observed)
-    # Without a record, a forgotten node of the cluster looks like a new node.
-    complete = observed.cluster is not None and observed.cluster.record is not None
-    hint = "" if complete else " No record of the assignment exists, so it may also be a node whose shards HoraeMeta has forgotten."
-    added = [node for node in topology.nodes if node.name not in static_nodes]
-    if entry and static_nodes and added and (complete or len(static_nodes) >= entry.min_node_count):
+    added = added_nodes(topology, observed)
+    if entry and added and (_missing_owners(topology, observed) or (observed.record is None and len(static_nodes) >= entry.min_node_count)):
+        # Without a record, a forgotten node of the cluster looks like a new node.
+        reason = "while another node is missing" if observed.record else "without an assignment record, because HoraeMeta may have forgotten its shards"
         yield (
             tuple(node.host for node in added),
-            "%s isn't a node of this static cluster (%s), which can't grow. It would stay without shards permanently.%s"
-            % (", ".join(node.name for node in added), ", ".join(static_nodes), hint),
-            "Remove it from the group horaedb. If it is an existing node, restore its address and port.",
+            "%s can't join this static cluster (%s) %s." % (", ".join(node.name for node in added), ", ".join(static_nodes), reason),
+            "If it is an existing node, restore its address and port. Otherwise run horaedb.cluster.site with the former group horaedb, and then add it.",
         )
+
+
+@rule("live.shard-move", WARNING)
+def unfinished_move(topology: Topology, observed: Observation, _states: States) -> Faults:
+    if observed.record and observed.record.moving:
+        yield (), "%s is unfinished." % observed.record.moving.describe(topology), "horaedb.cluster.rebalance and remove_node finish or undo it."
 
 
 @rule("live.nodes-removed")
 def nodes_removed(topology: Topology, observed: Observation, _states: States) -> Faults:
-    removed = sorted(set(_static_nodes(observed)) - {node.name for node in topology.nodes})
+    removed = _missing_owners(topology, observed)
     if removed:
         yield (
             (),
             "%s: holds shards of this static cluster and is not in the inventory." % ", ".join(removed),
-            "Put it back into the group horaedb; check horaedb_server_addr and horaedb_grpc_port, which make the name.",
+            "Put it back into the group horaedb; check horaedb_server_addr and horaedb_grpc_port, which make the name. To remove it, run "
+            "horaedb.cluster.remove_node first.",
         )
 
 

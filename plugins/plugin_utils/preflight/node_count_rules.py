@@ -33,8 +33,7 @@ def static_count(topology: Topology) -> Faults:
             yield (
                 hosts,
                 "the node count is %d, but the group horaedb has %d data nodes. In static topology they must be equal." % (count, len(topology.nodes)),
-                "If the group is right, set horaemeta_default_cluster_node_count to %d or remove it. Otherwise correct the group: a static cluster "
-                "can't gain or lose data nodes." % len(topology.nodes),
+                "If the group is right, set horaemeta_default_cluster_node_count to %d or remove it. Otherwise correct the group." % len(topology.nodes),
             )
 
 

@@ -92,3 +92,11 @@ def restore(topology: Topology, observed: Observation, run_hosts: Sequence[str])
             "If a restore was interrupted, run horaedb.cluster.repair. For one member without its disk, see docs/scaling.md. To restore an older "
             "state deliberately, stop HoraeMeta on all members first.",
         )
+
+
+@rule("run.join")
+def partial_join(topology: Topology, new_hosts: Sequence[str], run_hosts: Sequence[str]) -> Faults:
+    """Refuse to add a data node without the members, whose keepers wouldn't protect its shards."""
+    joining, excluded = [host for host in new_hosts if host in run_hosts], [member.host for member in topology.members if member.host not in run_hosts]
+    if joining and excluded:
+        yield joining, "a new data node changes the configuration of %s, which this run excludes." % ", ".join(excluded), "Run again without --limit."

@@ -95,8 +95,8 @@ def few_shards(topology: Topology) -> Faults:
             hosts_of(topology.members),
             "DEFAULT_CLUSTER_SHARD_TOTAL is %d for %d data nodes: some nodes would never hold a shard."
             % (topology.shard_total, len(topology.nodes)),
-            "Set horaemeta_default_cluster_shard_total to %d or more before the cluster is created; it can't be changed later."
-            % len(topology.nodes),
+            "Set horaemeta_default_cluster_shard_total to %d or more before the cluster is created; it can't be changed later. Otherwise "
+            "use fewer hosts in the group horaedb." % len(topology.nodes),
         )
 
 

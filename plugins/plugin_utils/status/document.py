@@ -203,7 +203,10 @@ def _with_downtime_end(finding: StatusFinding, downtimes: Downtimes) -> StatusFi
 
 
 def _move_findings(topology: Topology, observation: Observation, frozen: bool) -> Iterator[StatusFinding]:
-    """Yield the findings about moved shards in dynamic topology."""
+    """Yield the findings about moved shards."""
+    if observation.record and observation.record.moving:
+        message = "%s is unfinished" % observation.record.moving.describe(topology)
+        yield StatusFinding(WARNING, None, message, "Unless it is still running, repeat horaedb.cluster.rebalance or remove_node.", "moving")
     if frozen:
         message = "HoraeMeta's scheduler is frozen, so the shards of a failed data node stay unavailable"
         yield StatusFinding(WARNING, None, message, "Unfreeze it with the module horaedb.cluster.shard. A change of leader also unfreezes it.", "frozen")

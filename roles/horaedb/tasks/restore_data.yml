@@ -15,6 +15,10 @@
     time: "{{ preflight_result.operation.since }}"
   timeout: "{{ horaedb_downtime_timeout | default(3600) | int }}"
 
+# plugins/module_utils/procedures/restore_moves.py
+- name: Adjust the disk to moved shards
+  horaedb.cluster.procedure: {name: adjust_replaced_disk}
+
 # If the final test fails, the next run looks for this step (plugins/module_utils/procedures/lost_disk.py).
 - name: Record the step in the journal
   ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: renew_lock}

@@ -76,7 +76,7 @@ argument_specs:
         description:
           - DEFAULT_CLUSTER_NODE_COUNT, the number of data nodes that must register before shards are assigned.
           - With static topology it must be the number of data nodes in the inventory. If it is too low, the last data nodes never get shards. If it is too
-            high, no table can be created. It can't be changed after the first deployment.
+            high, no table can be created. Later it changes together with the group C(horaedb).
           - The default is the number of data nodes in the inventory.
       horaemeta_default_cluster_shard_total:
         type: int

@@ -23,6 +23,6 @@
     name: "{{ 'check_restore' if maintenance_data == 'restore' else 'check_loss' }}"
     topology: "{{ __validated.topology_json }}"
     options: >-
-      {{ dict(archive=horaedb_data_restore_from | default('')) if maintenance_data == 'restore'
+      {{ dict(archive=horaedb_data_restore_from | default(''), confirmation=horaedb_lost_disk | default('')) if maintenance_data == 'restore'
          else dict(host_state=preflight_host.state, confirmation=horaedb_lost_disk | default('')) }}
   register: maintenance_checked_disk

@@ -56,18 +56,18 @@ class ShardRepair:
         try:
             if not forgotten or self._maps(own).latest()[0].state != STABLE:
                 return ""
-            recorded = self._read_record()
+            record = self._read_record()
             last_owners = self._maps(own).last_owners()
-            reasons = {shard: self._obstacle(shard, recorded.get(shard), last_owners.get(shard), ready) for shard in forgotten}
-            places = {shard: recorded[shard] for shard, reason in reasons.items() if not reason}
+            reasons = {shard: self._obstacle(shard, record, last_owners.get(shard), ready) for shard in forgotten}
+            places = {shard: record.shards[shard] for shard, reason in reasons.items() if not reason}
             if places:
                 reasons.update(dict.fromkeys(places, self._map(own, places, targets)))
         except (MapRefused, ValueError) as error:
             reasons = dict.fromkeys(forgotten, str(error))
         return "; ".join("shard %d is forgotten: %s" % entry for entry in reasons.items() if entry[1])
 
-    def _read_record(self) -> Mapping[int, str]:
-        """Return the recorded data node of each shard. Raises ValueError if the keeper must not repair."""
+    def _read_record(self) -> assignment.Assignment:
+        """Return the assignment record. Raises ValueError if the keeper must not repair."""
         if not self._settings.repair:
             raise ValueError("shard_keeper_repair is false, so run horaedb.cluster.repair")
         record, downtimes = self._etcd().get_many(assignment.key(self._settings.cluster), downtime.key(self._settings.cluster))
@@ -76,10 +76,13 @@ class ShardRepair:
         # The node may have a new disk or a new name.
         if downtimes is not None and downtime.from_json(downtimes.value):
             raise ValueError("a data node is in a planned downtime, and its end restores the shard")
-        return assignment.Assignment.from_json(record.value).shards
+        return assignment.Assignment.from_json(record.value)
 
-    def _obstacle(self, shard: int, node: Optional[str], last_owner: Optional[str], ready: ReadyShards) -> str:
+    def _obstacle(self, shard: int, record: assignment.Assignment, last_owner: Optional[str], ready: ReadyShards) -> str:
         """Return why the shard can't be mapped to its recorded node, or an empty text."""
+        if record.moving and record.moving.shard == shard:
+            return "its move is unfinished, so run horaedb.cluster.rebalance"
+        node = record.shards.get(shard)
         if node is None or node != last_owner:
             return "the record has it on %s, but the shard map had it last on %s, so run horaedb.cluster.repair" % (node, last_owner)
         others = sorted(name for name, shards in ready.items() if name != node and shard in shards)

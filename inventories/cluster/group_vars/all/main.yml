@@ -3,7 +3,7 @@
 horaemeta_binary: docker://apache/horaemeta-server:v2.1.0
 horaedb_binary: docker://apache/horaedb-server:v2.1.0
 
-# Neither value can be changed later, and a static cluster can't get more data nodes: docs/planning.md
+# Neither value can be changed later, and a cluster can't have more data nodes than shards: docs/planning.md
 horaemeta_topology_type: static
 horaemeta_default_cluster_shard_total: 8
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment, ShardMove
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtime
 
 from tests.unit.helpers.model_inventory import CLUSTER, DB, MEMBERS, META, NODES, REMOTE, Changes
@@ -80,7 +81,18 @@ CASES = [
         ["rename", "--limit old2"],
         transform=with_cluster(downtimes={"old2": Downtime("2026-11-24T10:00:00Z", "ann")}),
     ),
-    LiveCase("another node count", {"live.node-count": CLUSTER}, ["2", "3", NODE_COUNT], transform=with_entry(min_node_count=2)),
+    LiveCase(
+        "another node count before the first assignment",
+        {"live.node-count": CLUSTER},
+        ["4", "3", NODE_COUNT],
+        transform=chain(with_entry(min_node_count=4), with_cluster(record=None, view={})),
+    ),
+    LiveCase(
+        "an unfinished move",
+        {"live.shard-move": CLUSTER},
+        ["shard 0 from db1 to db2", "horaedb.cluster.rebalance"],
+        transform=with_cluster(record=Assignment("defaultCluster", "static", {0: DB1}, (DB1, DB2, DB3), moving=ShardMove(0, DB1, DB2))),
+    ),
     LiveCase(
         "another shard total",
         {"live.shard-total": CLUSTER},
@@ -106,18 +118,19 @@ CASES = [
         ["dynamic", "static", "horaemeta_topology_type"],
         transform=chain(with_entry(topology_type="dynamic"), with_cluster(record=None)),
     ),
-    *(
-        LiveCase("static, node added, " + name, {"live.nodes-added": {"db4"}}, words, transform, members={"*": {NODE_COUNT: 3}}, nodes=DB4)
-        for name, transform, words in (
-            ("with a record", unchanged, ["192.0.2.24:8831", DB1, DB2, DB3, "horaedb"]),
-            ("complete view without a record", with_cluster(record=None), ["192.0.2.24:8831", "forgotten"]),
-            ("a recorded node is missing from the view", with_cluster(view=view_without(DB2)), []),
-        )
+    LiveCase("static, node added", {}, nodes=DB4),
+    LiveCase(
+        "static, node added without a record",
+        {"live.nodes-added": {"db4"}, "live.node-count": CLUSTER},
+        ["192.0.2.24:8831", "forgotten"],
+        transform=with_cluster(record=None),
+        nodes=DB4,
     ),
     LiveCase(
-        "static, node added and node count raised",
-        {"live.nodes-added": {"db4"}, "live.node-count": CLUSTER},
-        nodes=DB4,
+        "static, emptied node removed",
+        {},
+        transform=with_cluster(view={0: (DB1,)}, record=Assignment("defaultCluster", "static", {0: DB1}, (DB1, DB2, DB3))),
+        nodes={"db3": None},
     ),
     *(
         LiveCase(

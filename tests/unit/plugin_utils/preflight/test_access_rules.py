@@ -82,6 +82,8 @@ def findings(variables, on_db2=None):
         ({**certificate.variables(["*.example.org"]), "ansible_host": "db.eu.example.org"}, {"tls.name": DB}, ()),
         ({**TLS, "horaedb_tls_port": "5440"}, {"tls.port": DB}, ["horaedb_http_port"]),
         ({**TLS, "horaedb_tls_port": 443}, {"tls.port": DB}, ["1024"]),
+        ({"horaedb_transfer_port": 873}, {"transfer.port": DB}, ["1024"]),
+        ({"horaedb_transfer_port": "5440"}, {"transfer.port": DB}, ["horaedb_http_port"]),
     ],
 )
 def test_findings_name_the_variable_and_no_secret(variables, expected, words):

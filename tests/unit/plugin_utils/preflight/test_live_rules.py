@@ -37,7 +37,7 @@ def test_a_conflict_with_the_cluster_gets_the_expected_findings(case: LiveCase) 
     findings = case.findings()
     check(findings, case.found, case.words)
     # left_behind is the only warning among these rules.
-    assert errors(findings) == [finding for finding in findings if finding.rule != running_rules.left_behind.id]
+    assert errors(findings) == [finding for finding in findings if finding.rule not in (running_rules.left_behind.id, "live.shard-move")]
 
 
 @pytest.mark.parametrize("case", ACCEPTED, ids=str)

@@ -65,3 +65,8 @@ def test_a_restore_that_excludes_a_member_is_refused() -> None:
     """Otherwise the remaining members would wait for a quorum that includes the excluded dead member."""
     [finding] = run_rules.restore(good(), Observation((), ()), ["meta2", "meta3", "db1"])
     assert finding.hosts == ("meta1",) and "Remove them from the group" in finding.change
+
+
+@pytest.mark.parametrize(("hosts", "rules"), [(["db3"], ["run.join"]), (["db1"], []), (["db3", "meta1", "meta2", "meta3"], [])])
+def test_a_data_node_only_joins_together_with_the_members(hosts, rules):
+    assert [finding.rule for finding in run_rules.partial_join(good(), ["db3"], hosts)] == rules

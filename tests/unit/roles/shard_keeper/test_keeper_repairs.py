@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.records import downtime, journal, operation_lock
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment, downtime, journal, operation_lock
 
 from tests.unit.helpers.cluster_world import LEADER_KEY
 from tests.unit.helpers.keeper_world import reading
@@ -63,6 +63,7 @@ OBSTACLES = {
     "is Opening on": lambda w: setattr(w, "opens_as", "Opening"),
     "no assignment record": lambda w: w.delete_record(),
     "planned downtime": lambda w: w.put(downtime.key("defaultCluster"), downtime.to_json({"db1": downtime.Downtime("now", "ann")})),
+    "its move is unfinished": lambda w: assignment.change(w.topology, lambda record: record.with_move(assignment.ShardMove(0, w.home[0], "other")), 2),
     "had it last on 192.0.2.99:1": map_elsewhere,
     "serves it instead": lambda w: w.nodes["db2"].shards.update({0: "Ready"}),
     "is locked by 192.0.2.22": lambda w: w.hold_lock(0, "db2", 25),

@@ -1,0 +1,2 @@
+---
+shard_move_leaving: []
