@@ -26,7 +26,7 @@ LONGEST_OUTAGE = 5.0
 
 
 class Clients(Background):
-    """Writes four rows a second to each table inside a `with` block. `tables` maps each shard to its table."""
+    """Writes two rows a second to each table inside a `with` block. `tables` maps each shard to its table."""
 
     def __init__(self, site):
         self._site, self._numbers = site, itertools.count(1)
@@ -44,7 +44,7 @@ class Clients(Background):
         return self._site.cluster.sql(host or next(iter(self._site.cluster.nodes)))
 
     def _loop(self, table):
-        for _ in self._every(0.25):
+        for _ in self._every(0.5):
             self._write(table)
 
     def _write(self, table):

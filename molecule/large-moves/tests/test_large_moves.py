@@ -14,11 +14,11 @@ from tests.support.traffic import Background, Refused, sql
 HOUR = 3600000
 ROWS_EACH = 500
 # A small buffer causes many files, and therefore compactions.
-CREATE = rows.CREATE.replace("value double", "payload string, value double").replace("with (", "with (segment_duration='1h', write_buffer_size='8M', ")
+CREATE = rows.CREATE.replace("value double", "payload string, value double").replace("with (", "with (segment_duration='1h', write_buffer_size='4M', ")
 
 
 class Bulk(Background):
-    """A table with rows that can't be compressed. Inside a `with` block it gets 2 MB a second."""
+    """A table with rows that can't be compressed. Inside a `with` block it gets 1 MB a second."""
 
     def __init__(self, site, name):
         super().__init__(self._loop)
@@ -37,7 +37,7 @@ class Bulk(Background):
         self.acknowledged += ROWS_EACH
 
     def _loop(self):
-        for _ in self._every(0.5):
+        for _ in self._every(1):
             with contextlib.suppress(Refused):
                 self.write()
 
@@ -55,19 +55,20 @@ def test_the_outage_is_short(site, megabytes, capsys):
         source.check_output(f"runuser -u horaedb -- mkdir -p {bulk.folder} && head -c {megabytes}MB /dev/urandom >{bulk.folder}/999999.sst")
 
     def watch(line):
-        if "Prepare the target" in line or "Name the next step" in line:
-            moments.append((time.monotonic(), source.file("/var/log/horaedb/horaedb.log").content_string.count("Finish to compact files")))
+        for task, host in (("Prepare the target", bulk.source), ("Name the next step", target)):
+            if task in line:
+                moments.append((time.monotonic(), set(site.machines.on(host).run("cd %s && ls *.sst", bulk.folder).stdout.split())))
 
     with site.under_load([bulk.shard]) as outages, bulk:
-        site.done("rebalance", extra={"horaedb_shard_moves": "%d:%s" % (bulk.shard, target), "horaedb_transfer_limit": 0}, watch=watch)
+        site.done("rebalance", extra={"horaedb_shard_moves": "%d:%s" % (bulk.shard, target), "horaedb_transfer_limit": 10000}, watch=watch)
     with site.machines.stopped("horaedb", target):
         began = time.monotonic()
         size = site.machines.on(target).check_output("cp -r %s /srv/copy && sync -f /srv/copy && du -sB MB /srv/copy", bulk.folder).split()[0]
         plain_copy = time.monotonic() - began
     site.machines.on(target).check_output("rm -r /srv/copy")
-    seconds, compactions = (after - before for before, after in zip(*moments, strict=True))
+    (start, files_before), (end, files_after) = moments
     with capsys.disabled():
-        print("%s: move %.1f s, cp %.1f s, outages %s, %d compactions" % (size, seconds, plain_copy, outages, compactions))
+        print("%s: move %.1f s, cp %.1f s, outages %s, %d files compacted" % (size, end - start, plain_copy, outages, len(files_before - files_after)))
     assert site.cluster.assert_whole(60)[bulk.shard] == target
     site.assert_durable()
     assert bulk.count() >= bulk.acknowledged

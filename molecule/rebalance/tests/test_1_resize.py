@@ -41,18 +41,18 @@ def test_a_rebalance_follows_the_plan_of_check_mode(site):
 
 
 def test_three_nodes_are_emptied_and_removed(site):
-    site.refused("site", groups={"horaedb": ["db1", "db4"]}, expect=("live.nodes-removed", "remove_node"))
+    site.refused("site", groups={"horaedb": ["db1", "db3"]}, expect=("live.nodes-removed", "remove_node"))
     with site.under_load() as outages:
-        site.done("remove_node", "--limit", "db2,db3,db5")
-    assert not any(site.machines.runs(host, "horaedb") for host in ("db2", "db3", "db5"))
-    assert site.done("remove_node", "--limit", "db2,db3,db5").changed == 0
-    site.use("db1", "db4")
+        site.done("remove_node", "--limit", "db2,db4,db5")
+    assert not any(site.machines.runs(host, "horaedb") for host in ("db2", "db4", "db5"))
+    assert site.done("remove_node", "--limit", "db2,db4,db5").changed == 0
+    site.use("db1", "db3")
     site.done("site")
     assert_resized(site, [4, 4], outages)
 
 
 def test_a_removed_node_joins_again(site):
-    site.use("db1", "db2", "db4")
+    site.use("db1", "db2", "db3")
     site.done("site")
     with site.under_load() as outages:
         site.done("rebalance")

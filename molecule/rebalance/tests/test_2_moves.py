@@ -34,13 +34,13 @@ def test_a_limited_copy_reports_its_progress_and_needs_the_key(site):
 
 
 def test_the_shard_stays_if_the_target_fills_up(site):
-    shard, target = site.shard_on("db2"), site.machines.on("db4")
+    shard, target = site.shard_on("db2"), site.machines.on("db3")
     site.machines.on("db2").check_output("head -c 50M /dev/urandom >%s/999999.sst", site.folder(shard))
     remount = "systemctl stop horaedb && cp -a {0}/store /srv/store && %s {0}/store && cp -a /srv/store {0} && rm -r /srv/store && systemctl start horaedb"
     target.check_output(remount.format(DATA) % "mount -t tmpfs -o size=400m small")
     fill = once("Offer the files", do=lambda: target.check_output("fallocate -l 120M %s/store/filler", DATA))
     with site.under_load([shard]):
-        site.refused("rebalance", extra={"horaedb_shard_moves": "%d:db4" % shard}, watch=fill, expect=("db4 has less than 256.0 MiB free",))
+        site.refused("rebalance", extra={"horaedb_shard_moves": "%d:db3" % shard}, watch=fill, expect=("db3 has less than 256.0 MiB free",))
     assert site.cluster.assert_whole()[shard] == "db2" and not target.file(site.folder(shard)).exists
     target.check_output("rm %s/store/filler && " % DATA + remount.format(DATA) % "umount")
     site.machines.on("db2").check_output("rm %s/999999.sst", site.folder(shard))
@@ -51,16 +51,16 @@ def test_the_shard_stays_if_the_target_fills_up(site):
 def test_backups_from_before_a_move(site, tmp_path):
     shard = site.shard_on("db2")
     site.done("backup", extra={"horaedb_cluster_backup_dir": str(tmp_path)})
-    site.done("backup_data", "--limit", "db2,db4", extra=COPIES)
-    site.move(shard, "db4")
+    site.done("backup_data", "--limit", "db2,db3", extra=COPIES)
+    site.move(shard, "db3")
     view = site.cluster.assert_whole()
 
     def copy_of(host):
         site.machines.on(host).check_output("systemctl stop horaedb")
         return {"horaedb_data_restore_from": site.machines.on(host).check_output("ls /srv/copies/*.sha256").removesuffix(".sha256")}
 
-    site.refused("restore_data", "--limit", "db4", extra=copy_of("db4"), expect=("was saved before these tables",))
-    site.machines.on("db4").check_output("systemctl start horaedb")
+    site.refused("restore_data", "--limit", "db3", extra=copy_of("db3"), expect=("was saved before these tables",))
+    site.machines.on("db3").check_output("systemctl start horaedb")
     site.cluster.assert_whole(60)
     site.done("restore_data", "--limit", "db2", extra=copy_of("db2"))
     site.assert_tidy()

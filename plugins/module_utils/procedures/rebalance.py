@@ -18,13 +18,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance import c
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import MoveFailed
 
 
-def check_request(context: Context, named: str, leaving: Sequence[str], limit: int) -> Dict[str, List[str]]:
+def check_request(context: Context, named: str, leaving: Sequence[str]) -> Dict[str, List[str]]:
     """Refuse a request that can't work. Return the hosts of an unfinished move, the source first."""
     topology = context.topology
     if not topology.static:
         raise MoveFailed("horaemeta_topology_type is dynamic, so HoraeMeta places the shards itself. Run horaedb.cluster.site after adding a data node.")
-    if limit < 0:
-        raise MoveFailed("horaedb_transfer_limit is %d. Set it to the MiB per second, or to 0 for no limit." % limit)
     for host in leaving:
         if topology.node(host) is None or len(set(leaving)) >= len(topology.nodes):
             raise MoveFailed("shard_move_leaving contains %s. Name only hosts of the group horaedb, and keep at least one of them." % host)

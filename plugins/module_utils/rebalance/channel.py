@@ -78,6 +78,8 @@ def close(machine: Host) -> None:
 class TimeUp(MoveFailed):
     """rsync was interrupted. The next call continues its work."""
 
+    kind = "rebalance.time_up"
+
 
 @dataclass(frozen=True)
 class Channel:

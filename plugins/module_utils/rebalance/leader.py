@@ -11,6 +11,7 @@ import time
 from typing import Callable, Dict, List, Mapping, Optional, Sequence, Tuple, TypeVar
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry, HoraeMeta, TableEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
@@ -32,8 +33,10 @@ INTERVAL = 0.05
 ELECTION, SINGLE_ELECTION = 3.0, 15.0
 
 
-class _Pending(Exception):
+class _Pending(MoveFailed):
     """A step isn't complete. The text contains the missing condition."""
+
+    kind = "rebalance.pending"
 
 
 class Leader:
@@ -95,8 +98,18 @@ class Leader:
 
     def serve(self, shard: int, node: Node) -> None:
         """Map the shard to the node, and wait until it is Ready there."""
-        self.assign({shard: node.name})
         opener = Opener(self._topology.root_path, self._topology.cluster)
+
+        def begin_opening(_elapsed: float) -> Optional[str]:
+            if shard in HoraeDB(node.http, Client()).shards():
+                return None
+            return "; ".join(opener.request(self._api(), self._etcd(), node.name, [shard], time.monotonic())) or "it isn't listed"
+
+        # The node can replay its log during the election. A node that doesn't answer still gets the shard mapped, and opens it at its return.
+        with contextlib.suppress(_Pending, CallFailed):
+            self._read(())
+            wait(begin_opening, RETRY / 2, INTERVAL / 2)
+        self.assign({shard: node.name})
 
         def step() -> None:
             status = self._shards_of(node).get(shard, "not open")

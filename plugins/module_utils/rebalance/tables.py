@@ -22,7 +22,8 @@ PART = re.compile(r"__(.+)_[0-9]+")
 # A data node keeps the route to a part until a change through it fails; a failed SELECT doesn't count. This change reaches all parts and has no
 # effect, because HoraeDB ignores unknown settings. It drops an old route at once, but only answers after 25 s.
 REFRESH = "ALTER TABLE `%s` MODIFY SETTING refresh_routes='true'"
-READ = "SELECT * FROM `%s` LIMIT 1"
+# This needs the route and the open table. With LIMIT 1, HoraeDB read from every SST file, which took 18 s for 2 GB.
+READ = "SELECT * FROM `%s` LIMIT 0"
 # Seconds for the first answer to REFRESH. Later attempts wait longer.
 FIRST_ATTEMPT = 0.3
 
@@ -40,7 +41,7 @@ def refresh_routes(nodes: Iterable[Node], tables: Iterable[TableEntry], login: O
 
 
 def read_all(node: Node, tables: Iterable[TableEntry], login: Optional[Login], timeout: float) -> None:
-    """Read each table through this node. Raises MoveFailed."""
+    """Query each table through this node. Raises MoveFailed."""
     parents = _parents(tables)
     for name in (*parents, *(table.name for table in tables if not PART.fullmatch(table.name))):
         _execute(node, READ, name, login, timeout, is_parent=name in parents)

@@ -244,11 +244,11 @@ def tls_port(subject: HostAccess) -> Faults:
 
 @rule("transfer.port")
 def transfer_port(subject: HostAccess) -> Faults:
-    value, port = subject.values["horaedb_transfer_port"], subject.access.transfer_port
+    port = subject.access.transfer_port
     # A daemon may have had the default port before the collection moved shards. The move itself reports that.
     users_of_port = _users_of_port(subject, port) if port != DEFAULTS["horaedb_transfer_port"] else []
-    if str(value).startswith("-") or not 1024 <= port <= 65535:
-        yield (subject.host,), "horaedb_transfer_port is %s, but the transfer doesn't run as root." % value, "Choose a port from 1024 to 65535."
+    if not 1024 <= port <= 65535:
+        yield (subject.host,), "horaedb_transfer_port is %d, but the transfer doesn't run as root." % port, "Choose a port from 1024 to 65535."
     elif users_of_port:
         yield (subject.host,), "horaedb_transfer_port and %s are both %d." % (users_of_port[0], port), "Change one of them."
 

@@ -47,7 +47,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_repair_from_evidence": {"type": "bool", "description": "repair.yml: accept the assignment that was derived from the data on the disks."},
     "horaedb_assignment_file": {"type": "path", "description": "repair.yml: JSON file with the inventory host of each shard, if there is no record of them."},
     "horaedb_shard_moves": {"type": "str", "description": "rebalance.yml and remove_node.yml: shards with their new data nodes, such as `3:db4,5:db1`."},
-    "horaedb_transfer_limit": {"type": "int", "description": "rebalance.yml and remove_node.yml: MiB per second for the copy, 50 by default. 0: no limit."},
+    "horaedb_transfer_limit": {"type": "int", "description": "rebalance.yml and remove_node.yml: MiB per second for the copy, 50 by default."},
     "horaedb_transfer_port": {"type": "int", "description": "The port on which a data node offers a shard's files during its move, 8873 by default."},
     "horaemeta_replace": {
         "type": "str",

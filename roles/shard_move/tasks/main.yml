@@ -3,7 +3,7 @@
 - name: Check the request
   horaedb.cluster.procedure:
     name: check_request
-    options: {named: "{{ __shard_move_named }}", leaving: "{{ shard_move_leaving }}", limit: "{{ __shard_move_limit }}"}
+    options: {named: "{{ __shard_move_named }}", leaving: "{{ shard_move_leaving }}"}
   register: __shard_move_request
 
 - name: Finish or undo an interrupted move

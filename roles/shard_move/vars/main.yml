@@ -5,8 +5,7 @@ __shard_move_named: >-
   {{ ([horaedb_shard_moves | default('')] + __shard_move_nodes | map('extract', hostvars) | map(attribute='horaedb_shard_moves', default='') | list)
      | select | unique | join(',') }}
 # The lowest limit of any host applies.
-__shard_move_limits: >-
+__shard_move_limit: >-
   {{ ([horaedb_transfer_limit | default('')] + __shard_move_nodes | map('extract', hostvars) | map(attribute='horaedb_transfer_limit', default='') | list)
-     | reject('in', ['', none]) | map('int') | list }}
-__shard_move_limit: "{{ __shard_move_limits | select | sort | first | default(0 if __shard_move_limits else 50) }}"
+     | reject('in', ['', none]) | map('int') | sort | first | default(50) }}
 __shard_move_port: "{{ hostvars[__shard_move.source].horaedb_transfer_port | default(8873, true) | int }}"

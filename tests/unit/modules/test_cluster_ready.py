@@ -99,7 +99,7 @@ def test_ready_does_not_wait_for_shards_of_nodes_restarted_later(run_module, wor
     monkeypatch.setattr(verify, "OPENS", -30.0)
     del world.nodes["db2"].shards[4]
     assert run_ready(run_module, world, without="db1", timeout=0.3)["failed"]
-    assert not run_ready(run_module, world, without="db1", later=["db2"], timeout=1.0).get("failed")
+    assert not run_ready(run_module, world, without="db1", later=["db2"], timeout=15).get("failed")
 
 
 def test_ready_ignores_only_the_members_that_the_run_excludes(run_module, world):

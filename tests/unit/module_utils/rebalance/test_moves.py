@@ -196,7 +196,6 @@ def test_a_node_with_a_shard_is_not_removed(site):
         ({}, {"wal": "RocksDB"}, {}, "RocksDB"),
         ({}, {"store": "S3"}, {}, "different types"),
         ({}, {"grpc_port": 1}, {}, "db3 hasn't joined"),
-        ({}, {}, {"limit": -1}, "horaedb_transfer_limit"),
         ({}, {}, {"named": "3:db9"}, "horaedb_shard_moves"),
         ({}, {}, {"leaving": ["db9"]}, "shard_move_leaving"),
     ],
@@ -204,7 +203,7 @@ def test_a_node_with_a_shard_is_not_removed(site):
 def test_a_request_that_cannot_work_is_refused(site, cluster, node, options, words):
     site.topology = replace(site.topology, nodes=(*site.topology.nodes[:2], replace(site.topology.nodes[2], **node)), **cluster)
     with pytest.raises(MoveFailed, match=words):
-        rebalance.check_request(site.on("db1"), **{"named": "", "leaving": [], "limit": 0, **options})
+        rebalance.check_request(site.on("db1"), **{"named": "", "leaving": [], **options})
 
 
 def test_a_restore_finds_the_owner_of_a_moved_shard_or_refuses(site):
