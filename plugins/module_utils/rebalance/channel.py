@@ -97,7 +97,9 @@ class Channel:
 
     def copy_state(self, parts: Sequence[Part]) -> List[str]:
         """Copy the files whose digests differ, and return the changes. The time of a log segment doesn't show its last change."""
-        return self._run_all(parts, "--delete-before", "--checksum", "--inplace", "--sparse", "--block-size=131072")
+        # The zeros of a sparse segment would count against the limit.
+        compression = ["--compress", "--compress-level=1"] if self.limit else []
+        return self._run_all(parts, "--delete-before", "--checksum", "--inplace", "--sparse", "--block-size=131072", *compression)
 
     def compare_rows(self, part: Part, names: Sequence[str]) -> None:
         """Compare the digests of these files, and copy them again if they differ."""

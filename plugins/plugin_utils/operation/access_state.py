@@ -16,6 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results, users
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, Access, advertised_addresses
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation import transfer_key
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.run_state import RunState
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import USERS_FILE
 
@@ -86,9 +87,6 @@ class AccessState(RunState):
 
     def transfer_key(self) -> str:
         """A new key for the move of a shard."""
-        # The import takes time, and few runs need it.
-        from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation import transfer_key
-
         return transfer_key.create()
 
     def users_file_problems(self) -> dict[str, str]:

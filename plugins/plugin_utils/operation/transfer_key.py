@@ -8,20 +8,22 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta, timezone
 
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-
 # plugins/module_utils/rebalance/channel.py expects this name.
-NAME = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "horaedb-transfer")])
+NAME = "horaedb-transfer"
 # In both directions, because the hosts' clocks may be wrong.
 VALIDITY = timedelta(days=30)
 
 
 def create() -> str:
     """Return a new private key and its self-signed certificate, as PEM."""
+    # The import takes time, and few runs need it.
+    from cryptography import x509
+    from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.hazmat.primitives.asymmetric import ec
+
+    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, NAME)])
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(timezone.utc)
-    builder = x509.CertificateBuilder().subject_name(NAME).issuer_name(NAME).public_key(key.public_key()).serial_number(x509.random_serial_number())
+    builder = x509.CertificateBuilder().subject_name(name).issuer_name(name).public_key(key.public_key()).serial_number(x509.random_serial_number())
     certificate = builder.not_valid_before(now - VALIDITY).not_valid_after(now + VALIDITY).sign(key, hashes.SHA256())
     private_key = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
     return (private_key + certificate.public_bytes(serialization.Encoding.PEM)).decode()

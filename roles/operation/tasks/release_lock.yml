@@ -13,5 +13,7 @@
     after: "{{ lookup('horaedb.cluster.run', 'daemons', 'after') }}"
   register: __operation_end
   run_once: true
+  # The lock doesn't count as a change.
+  changed_when: false
   # Before the first deployment, the lock is a file on the host from which it was acquired.
   delegate_to: "{{ inventory_hostname if preflight_result.lives | default(true) else operation_acquired_lock.host | default(inventory_hostname) }}"
