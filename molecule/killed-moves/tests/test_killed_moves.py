@@ -49,7 +49,7 @@ def move(site):
 def test_the_controller_dies_with_its_module(site, move):
     """Each run continues from the state of the previous one."""
     moments = [(move.target, "install_key"), (move.source, "offer"), (move.target, "compare_rows")]
-    moments += [(move.target, step) for step in STEPS[1:4]]
+    moments += [(move.target, step) for step in ("copy_the_rest", "change_owner", "_reload")]
     moments += [(move.source, "read_all"), (move.source, "write_note"), (move.target, "write_note")]
     for host, function in moments:
         inside_procedure(site.machines.on(host), host, function)
