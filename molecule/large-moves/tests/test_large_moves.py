@@ -9,12 +9,12 @@ import pytest
 
 from tests.support import rows
 from tests.support.resizing import DATA, LONGEST_OUTAGE
-from tests.support.traffic import Background, Refused, sql
+from tests.support.traffic import Background, Refused, post, sql
 
 HOUR = 3600000
 ROWS_EACH = 500
-# A small buffer causes many files, and therefore compactions.
-CREATE = rows.CREATE.replace("value double", "payload string, value double").replace("with (", "with (segment_duration='1h', write_buffer_size='4M', ")
+# The buffer never fills, because HoraeDB 2.1.0 can lose rows in an automatic flush (docs/measurements.md). Requested flushes cause the compactions.
+CREATE = rows.CREATE.replace("value double", "payload string, value double").replace("with (", "with (segment_duration='1h', write_buffer_size='512M', ")
 
 
 class Bulk(Background):
@@ -35,6 +35,8 @@ class Bulk(Background):
         values = ",".join("(%d,'row','%s',1)" % row for row in enumerate(payloads, first))
         sql(self._site.cluster.sql(self.source), "INSERT INTO %s(t,name,payload,value) VALUES %s" % (self._name, values), 60)
         self.acknowledged += ROWS_EACH
+        if self._batches % 4 == 0:
+            post("http://%s/debug/flush_memtable" % self._site.cluster.sql(self.source), {}, 60)
 
     def _loop(self):
         for _ in self._every(1):
