@@ -8,7 +8,7 @@ import pathlib
 import subprocess
 import sys
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from types import SimpleNamespace
 from typing import Any
 
@@ -71,15 +71,16 @@ def test_a_search_that_did_not_run_fails() -> None:
         canary.leaks_on(host)
 
 
-def test_the_search_commands_find_secrets_on_a_real_machine(tmp_path: pathlib.Path) -> None:
+@pytest.fixture
+def folder() -> Iterator[pathlib.Path]:
+    """A folder that every user can read. tmp_path can't be one: each pytest that starts on this machine closes its parent to other users."""
+    with tempfile.TemporaryDirectory() as name:
+        os.chmod(name, 0o755)
+        yield pathlib.Path(name)
+
+
+def test_the_search_commands_find_secrets_on_a_real_machine(folder: pathlib.Path) -> None:
     assert os.geteuid() == 0, "run this test as root, because it becomes the user nobody"
-    top = pathlib.Path(tempfile.gettempdir())
-    for folder in (tmp_path, *tmp_path.parents):
-        if folder != top and folder.is_relative_to(top):
-            folder.chmod(0o755)
-    folder = tmp_path / "searched"
-    folder.mkdir()
-    folder.chmod(0o755)
     for name, mode in (("open", 0o644), ("closed", 0o640)):
         (folder / name).write_text(SECRET)
         (folder / name).chmod(mode)
