@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import data_backups, journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, work_lock
 
 
@@ -22,4 +23,5 @@ def write_archive(context: Context, path: str, is_written: bool, same_disk: bool
             path, _size = data_copy.save(context.data_dirs, folder, name, True, same_disk)
         if context.may_change():
             data_copy.verify(path, [])
+            data_backups.write(context.topology, context.host, journal.text_of(context.clock()))
             context.messages.append("Saved and verified on %s: %s" % (context.host, path))

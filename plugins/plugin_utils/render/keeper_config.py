@@ -42,7 +42,8 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
     """Return the options of the module `daemon` for the keeper on a member's host: `configs`, `files`, `links` and `environment`.
 
     `config` is the content of keeper.json.
-    `spec`: port, silence, silence_locked, user, state_dir, log_dir, and optionally repair. Raises ValueError if the host has no member.
+    `spec`: port, silence, silence_locked, user, state_dir, log_dir, and optionally repair and monitoring, the result of topology_check.
+    Raises ValueError if the host has no member.
     """
     member = topology.member(host)
     if member is None:
@@ -52,6 +53,7 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
     alone = len(topology.members) == 1
     helpers = [_kill(), _restart()] if alone else [_kill()]
     units = [unit for helper in helpers for unit in helper.units]
+    monitoring = spec.get("monitoring") or {}
     settings = {
         "cluster": topology.cluster,
         "topology_type": topology.topology_type,
@@ -75,6 +77,12 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
         "addresses_file": "%s/node_addresses.json" % spec["state_dir"],
         "restart_file": RESTART_REQUEST if alone else "",
         "kill_file": KILL_REQUEST,
+        "bind": "0.0.0.0" if monitoring else "127.0.0.1",
+        "shard_total": topology.shard_total,
+        "hosts": {**{m.name: m.host for m in topology.members}, **{node.name: node.host for node in topology.nodes}},
+        "hosts_with_rows": [node.host for node in topology.nodes if node.store_dir],
+        "backup_ages": monitoring.get("backup_ages", {}),
+        "certificates": monitoring.get("certificates", {}),
     }
     texts = {**program_files(), "keeper.json": json.dumps(settings, indent=4, sort_keys=True)}
     return {

@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import math
 from dataclasses import dataclass, field
-from typing import Dict, FrozenSet, List, Mapping, Optional, Set, Tuple
+from typing import Dict, FrozenSet, List, Mapping, Optional, Sequence, Set, Tuple
 from urllib.parse import urlsplit
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import PolledPlace
@@ -55,7 +55,10 @@ class Member:
 
 @dataclass(frozen=True)
 class Settings:
-    """The configuration file. `nodes`: name of the data node in HoraeMeta -> its HTTP address. Times in seconds."""
+    """The configuration file. `nodes`: name of the data node in HoraeMeta -> its HTTP address. Times in seconds.
+
+    The fields from `bind` on are only for the metrics. `hosts`: name of a member or data node -> inventory host.
+    """
 
     cluster: str
     topology_type: str
@@ -76,6 +79,12 @@ class Settings:
     restart_file: str
     kill_file: str
     repair: bool = True
+    bind: str = "127.0.0.1"
+    shard_total: int = 0
+    hosts: Mapping[str, str] = field(default_factory=dict)
+    hosts_with_rows: Sequence[str] = ()
+    backup_ages: Mapping[str, float] = field(default_factory=dict)
+    certificates: Mapping[str, float] = field(default_factory=dict)
 
     @classmethod
     def read(cls, text: str) -> Settings:
@@ -105,6 +114,9 @@ class Settings:
     @property
     def members(self) -> Tuple[Member, ...]:
         return (self.member, *self.others)
+
+    def host_of(self, name: str) -> str:
+        return self.hosts.get(name, name)
 
     def configured_url(self, url: str) -> str:
         """Return the configured form of a client URL. Members refer to each other by the URL at their start, which may have another port."""

@@ -11,8 +11,8 @@ A new leader may also hang permanently, or not notice that it leads. If this hos
 member. If the leader key names a member that can't lead, the keeper revokes its lease.
 
 keeper_decisions.py and leader_watch.py decide, keeper_reading.py polls, leader_cure.py acts, shard_repair.py opens and restores shards, places.py stores
-the daemons' addresses, and this file contains the service. It needs only Python 3.8: plugin_utils/render/keeper_program.py installs the imported
-module_utils beside it.
+the daemons' addresses, keeper_metrics.py and cluster_metrics.py report, and this file contains the service. It needs only Python 3.8:
+plugin_utils/render/keeper_program.py installs the imported module_utils beside it.
 """
 
 from __future__ import annotations
@@ -29,7 +29,9 @@ from functools import partial
 from typing import Any, Callable, Dict, List, Optional, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Unreachable
-from keeper_decisions import IDLE, MOVE, RESTART, SETTLE, STANDBY, STATIC, WATCH, Decision, Keeper, Member, OwnState, Settings
+from cluster_metrics import NodeState, read_cluster_metrics
+from keeper_decisions import MOVE, RESTART, SETTLE, STATIC, Decision, Keeper, Member, OwnState, Settings
+from keeper_metrics import keeper_metrics, to_text
 from keeper_reading import read_other, read_own, read_ready_shards
 from leader_cure import Outcome, cure, move_leadership, request_unit, revoke, update_record
 from leader_watch import CURE, FENCE, HUNG, LEFT, NOTHING, RECORD, REVOKE, LeaderWatch, Order
@@ -37,8 +39,11 @@ from places import Places
 from shard_repair import ShardRepair
 
 METRICS_INTERVAL = 5.0
+# The cluster's metrics are read at every tenth poll, so that scrapes cause no requests.
+POLLS_PER_READING = 10
 # Name of the thread that checks this host's member. Data nodes and members have no spaces in their names.
 OWN = "own member"
+CLUSTER = "the cluster's metrics"
 
 
 # ---- Actions
@@ -64,36 +69,6 @@ def act(settings: Settings, decision: Decision) -> str:
 
 
 # ---- Output
-
-
-def metrics(keeper: Keeper, leadership: LeaderWatch, now: float) -> str:
-    """Return the metrics in Prometheus's text format."""
-    prefix = "horaedb_shard_keeper_"
-    states = [('{state="%s"}' % state, float(keeper.decision.action == state)) for state in (STANDBY, IDLE, WATCH, MOVE, RESTART)]
-    silences = [('{node="%s"}' % name, round(keeper.silence(name, now), 1)) for name in sorted(keeper.nodes)]
-    rows = [
-        ("leading", "gauge", "Whether this host's member leads.", [("", float(keeper.is_leading()))]),
-        ("state", "gauge", "The last decision.", states),
-        ("node_silence_seconds", "gauge", "For how long a data node has not answered.", silences),
-        ("last_look_seconds", "gauge", "Unix time of the last decision.", [("", float(int(time.time())))]),
-        ("hung", "gauge", "Whether this host's member hangs.", [("", float(leadership.state(now) in (HUNG, LEFT)))]),
-        ("left", "gauge", "Whether it hangs, was cured too often and needs an operator.", [("", float(leadership.state(now) == LEFT))]),
-    ]
-    counts = {**keeper.counts, **leadership.counts}
-    for action, name, text in (
-        (MOVE, "moves", "Leadership moves"),
-        (RESTART, "restarts", "Restarts of the only member"),
-        (CURE, "cures", "Kills of this host's member because it hung"),
-        (FENCE, "fences", "Kills of this host's member because it still led while it was cut off"),
-        (REVOKE, "revokes", "Revoked leader keys of members that couldn't lead"),
-    ):
-        results = [('{result="%s"}' % result, float(counts["%s_%s" % (action, result)])) for result in ("done", "failed")]
-        rows.append((name + "_total", "counter", text + " that were requested.", results))
-    lines = []
-    for name, kind, text, samples in rows:
-        lines += ["# HELP %s%s %s" % (prefix, name, text), "# TYPE %s%s %s" % (prefix, name, kind)]
-        lines += ["%s%s%s %.12g" % (prefix, name, labels, value) for labels, value in samples]
-    return "\n".join([*lines, ""])
 
 
 class Log:
@@ -133,6 +108,7 @@ class Watch:
         self._places = Places(settings)
         self._repair = ShardRepair(settings, self.log.write)
         self._shard_problems = ""
+        self._cluster_metrics = ""
         self._polled: Set[str] = set()
         self._written = time.monotonic() - METRICS_INTERVAL
 
@@ -142,6 +118,8 @@ class Watch:
         jobs += [(member.name, partial(self._poll_other, member)) for member in self.settings.others]
         if self.settings.topology_type == STATIC and not self._dry and not self._once:
             jobs.append(("the shard map", self._repair_shards))
+        if not self._dry and not self._once:
+            jobs.append((CLUSTER, self._read_cluster_metrics))
         for name, job in jobs:
             threading.Thread(target=self._poll, args=(name, job), daemon=True).start()
 
@@ -155,7 +133,7 @@ class Watch:
                 # The next request may succeed, and without its thread the host would no longer be checked.
                 self.log.change("poll " + name, str(error), "%s can't be polled: %s: %s" % (name, type(error).__name__, error))
             self._polled.add(name)
-            interval = self._leadership.interval(began) if name == OWN else self.settings.interval
+            interval = self._leadership.interval(began) if name == OWN else self.settings.interval * (POLLS_PER_READING if name == CLUSTER else 1)
             self.stop.wait(max(0.0, interval - (time.monotonic() - began)))
 
     def _poll_own(self) -> None:
@@ -251,6 +229,19 @@ class Watch:
         self._shard_problems = "; ".join(filter(None, problems))
         self.log.change("shards", self._shard_problems, self._shard_problems)
 
+    def _read_cluster_metrics(self) -> None:
+        # Before its first poll, a data node would seem to have no shards.
+        while not self._polled.issuperset(self.settings.nodes) and not self.stop.wait(self.settings.interval):
+            continue
+        with self._lock:
+            keeper, now = self._keeper, time.monotonic()
+            nodes = {name: NodeState(node.ready, None if node.failing is None else keeper.silence(name, now)) for name, node in keeper.nodes.items()}
+        text = ""
+        try:
+            text = to_text(read_cluster_metrics(self.settings, nodes))
+        finally:
+            self._cluster_metrics = text
+
     def step(self) -> None:
         with self._lock:
             decision = self._keeper.step(time.monotonic())
@@ -265,7 +256,8 @@ class Watch:
 
     def metrics(self) -> str:
         with self._lock:
-            return metrics(self._keeper, self._leadership, time.monotonic())
+            metrics = keeper_metrics(self._keeper, self._leadership, self._repair.counts, time.monotonic())
+        return to_text(metrics) + self._cluster_metrics
 
     def status(self) -> str:
         with self._lock:
@@ -330,7 +322,7 @@ class Watch:
 
 
 def serve(watch: Watch) -> None:
-    """Serve the status page on the loopback address. It handles one request at a time, which limits the load that other users can cause."""
+    """Serve the status page and the metrics. It handles one request at a time, which limits the load that other users can cause."""
 
     class Page(http.server.BaseHTTPRequestHandler):
         timeout = 2.0
@@ -355,9 +347,9 @@ def serve(watch: Watch) -> None:
             """Ignore clients that close the connection."""
 
     try:
-        server = StatusServer(("127.0.0.1", watch.settings.port), Page)
+        server = StatusServer((watch.settings.bind, watch.settings.port), Page)
     except OSError as error:
-        watch.log.write("port 127.0.0.1:%d can't be opened: %s. The keeper continues without it." % (watch.settings.port, error))
+        watch.log.write("port %s:%d can't be opened: %s. The keeper continues without it." % (watch.settings.bind, watch.settings.port, error))
         return
     threading.Thread(target=server.serve_forever, daemon=True).start()
 

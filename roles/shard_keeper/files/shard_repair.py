@@ -39,6 +39,7 @@ class ShardRepair:
         self._settings = settings
         self._log = log
         self._opener = Opener(settings.root_path, settings.cluster)
+        self.counts = {"repair_done": 0, "repair_failed": 0}
 
     def open_mapped(self, own: OwnState, ready: ReadyShards) -> str:
         """Request the mapped shards that their data node doesn't list. Return the obstacles."""
@@ -106,6 +107,7 @@ class ShardRepair:
         else:
             handover.request_election(self._etcd(), settings.root_path)
         failure = wait(lambda _elapsed: self._load_problem(version), LOADED, settings.interval / 5).missing or ""
+        self.counts["repair_failed" if failure else "repair_done"] += 1
         text = "restore " + ", ".join("shard %d on %s" % place for place in places.items())
         self._log("repair: %s: %s" % (text, "failed: " + failure if failure else "done"))
         operation = journal.Operation(uuid.uuid4().hex[:12], "repair", "the shard keeper", settings.member.name, journal.text_of(began))

@@ -39,7 +39,7 @@ argument_specs:
       shard_keeper_port:
         type: int
         default: 12380
-        description: Port on 127.0.0.1 for the keeper's state and its metrics (C(/metrics)).
+        description: Port for the keeper's state and its metrics (C(/metrics)). Without monitoring it only listens on 127.0.0.1.
       shard_keeper_package:
         type: str
         default: python3

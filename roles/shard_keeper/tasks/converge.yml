@@ -20,7 +20,7 @@
     files: "{{ __shard_keeper_derived.files }}"
     links: "{{ __shard_keeper_derived.links }}"
     ports: ["{{ shard_keeper_port | int }}"]
-    bind: 127.0.0.1
+    bind: "{{ __shard_keeper_derived.config.bind }}"
     ready:
       kind: http
       url: http://127.0.0.1:{{ shard_keeper_port | int }}/

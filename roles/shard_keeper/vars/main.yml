@@ -5,6 +5,7 @@ __shard_keeper_derived: >-
     'silence': shard_keeper_silence | float,
     'silence_locked': shard_keeper_silence_locked | float,
     'repair': shard_keeper_repair | bool,
+    'monitoring': preflight_result.monitoring | default({}),
     'user': shard_keeper_user,
     'state_dir': shard_keeper_state_dir | normpath,
     'log_dir': shard_keeper_log_dir | normpath,

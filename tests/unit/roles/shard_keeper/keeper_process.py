@@ -78,7 +78,7 @@ class Keeper:
     @property
     def metrics(self):
         samples = [line.rsplit(" ", 1) for line in self.page("/metrics").splitlines() if not line.startswith("#")]
-        return {name.split("horaedb_shard_keeper_")[1]: float(value) for name, value in samples}
+        return {name.removeprefix("horaedb_shard_keeper_"): float(value) for name, value in samples}
 
     def wait_for_count(self, action, result="done"):
         wait_for(lambda: self.metrics.get('%s_total{result="%s"}' % (action, result)))
