@@ -30,7 +30,7 @@ bench: ## compare deployment times with other tools, and update docs/measurement
 docs: ## the reference of modules and roles, into build/docs
 	$(LAB) docs
 
-schema-docs: ## generate docs/configuration.md, docs/inputs.md and the roles' README.md
+schema-docs: ## generate docs/configuration.md, docs/inputs.md, the roles' README.md and the dashboards
 	$(LAB) tool python docs/generate.py
 
 clean: ## remove everything that the other targets created

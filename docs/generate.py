@@ -1,4 +1,4 @@
-"""Generate roles/*/README.md from the argument_specs, docs/configuration.md from the schemas and docs/inputs.md from the playbooks' inputs.
+"""Generate roles/*/README.md from the argument_specs, docs/configuration.md from the schemas, docs/inputs.md from the playbooks' inputs, and the dashboards.
 
 With --check it writes nothing and fails if a file is out of date.
 """
@@ -10,6 +10,7 @@ import re
 import sys
 from typing import Any, Dict, List, Optional
 
+import dashboards
 import schema_page
 import yaml
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import FORMER_NAMES
@@ -103,6 +104,7 @@ def main(check: bool) -> int:
     pages = {"roles/%s/README.md" % role: readme(role) for role in sorted(path.parents[1].name for path in ROLES.glob("*/meta/argument_specs.yml"))}
     pages["docs/configuration.md"] = schema_page.page()
     pages["docs/inputs.md"] = inputs()
+    pages.update(dashboards.files())
     stale = [name for name, text in pages.items() if not (ROOT / name).exists() or (ROOT / name).read_text(encoding="utf-8") != text]
     for name in stale:
         if not check:

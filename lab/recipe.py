@@ -21,6 +21,7 @@ PACKAGES = (
     *("liblzma5", "zlib1g"),  # horaedb-server is linked against them
     *("etcd-server", "etcd-client"),  # the simulator runs a real etcd
     *("haproxy", "podman", "crun", "rsync", "socat"),  # the roles install these if missing; preinstalled, so that tests download nothing
+    *("prometheus", "prometheus-alertmanager", "prometheus-node-exporter"),  # the same
     *("ufw", "firewalld"),  # both disabled; the scenario access enables them
 )
 
@@ -97,7 +98,7 @@ chroot "$root" systemctl enable lab-boot-id.service
 sed -i '/pam_systemd/d' "$root/etc/pam.d/common-session"
 chroot "$root" systemctl set-default multi-user.target
 chroot "$root" systemctl enable ssh.service
-chroot "$root" systemctl disable etcd.service haproxy.service firewalld.service
+chroot "$root" systemctl disable etcd.service haproxy.service firewalld.service prometheus.service prometheus-alertmanager.service prometheus-node-exporter.service
 chroot "$root" systemctl mask getty@.service console-getty.service dev-hugepages.mount \\
     sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount \\
     apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer logrotate.timer systemd-firstboot.service \\

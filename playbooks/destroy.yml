@@ -67,3 +67,10 @@
         - name: Remove the firewall rules and the SELinux module
           ansible.builtin.import_role: {name: horaedb.cluster.access, tasks_from: remove}
       rescue: *release_lock
+
+- name: Remove the monitoring
+  hosts: "{{ ['horaedb_monitored'] | select('in', groups) }}"
+  <<: *connection
+  tasks:
+    - name: Remove the exporters and the targets
+      ansible.builtin.import_role: {name: horaedb.cluster.monitoring, tasks_from: leave}

@@ -74,3 +74,6 @@
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml
+
+- name: Update the monitoring
+  ansible.builtin.import_playbook: steps/monitor.yml

@@ -73,6 +73,11 @@
         - name: Remove the proxy
           ansible.builtin.include_role: {name: horaedb.cluster.meta_proxy, tasks_from: remove}
 
+        - name: Remove the node exporter
+          ansible.builtin.include_role: {name: horaedb.cluster.monitoring, tasks_from: remove}
+          vars: {__monitoring_services: [horaedb-node-exporter]}
+          when: "'horaedb_monitored' in group_names and 'horaemeta' not in group_names"
+
         - name: Remove the firewall rules
           ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: remove}
           when: "'horaedb_with_access_rules' in group_names and 'horaemeta' not in group_names"

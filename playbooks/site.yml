@@ -7,6 +7,10 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_start_over: true}
 
+# One host, if the cluster has monitoring: role monitoring
+- name: Check the monitoring hosts
+  ansible.builtin.import_playbook: steps/check_monitoring.yml
+
 # All hosts, if the cluster uses a firewall, SELinux or HTTPS: role access
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
@@ -34,3 +38,7 @@
 # All hosts: role operation
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml
+
+# All hosts and the group monitoring, if the cluster has monitoring: role monitoring
+- name: Set up the monitoring
+  ansible.builtin.import_playbook: steps/monitor.yml

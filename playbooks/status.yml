@@ -35,10 +35,20 @@
   hosts: horaemeta:horaedb
   <<: *connection
   tasks:
+    - name: Read the alerts
+      ansible.builtin.uri: {url: "{{ preflight_result.monitoring.servers[item].url }}/api/v1/alerts", use_proxy: false, timeout: 5}
+      delegate_to: "{{ item }}"
+      loop: "{{ preflight_result.monitoring.servers | default({}) | list }}"
+      register: __status_alerts
+      run_once: true
+      check_mode: false
+      failed_when: false  # A Prometheus without an answer is a finding.
+      ignore_unreachable: true
     - name: Read the cluster
       horaedb.cluster.cluster_status:
         topology: "{{ preflight_result.topology_json }}"
         looked: __status_look
+        monitoring: {plan: "{{ preflight_result.monitoring }}", answers: "{{ __status_alerts.results | default([]) }}"}
         dest: "{{ horaedb_cluster_status_file | default(omit) }}"
       register: __status_cluster
       run_once: true

@@ -15,7 +15,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
 from ansible_collections.horaedb.cluster.plugins.module_utils.common import atomic_write
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import reading
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import table
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import alerts, table
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document import document
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_answers import collect_answers
 
@@ -31,7 +31,8 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
-        _validation, args = self.validate_argument_spec({**options.ARGUMENTS, "looked": {"type": "str", "required": True}, "dest": {"type": "path"}})
+        own_options = {"looked": {"type": "str", "required": True}, "dest": {"type": "path"}, "monitoring": {"type": "dict"}}
+        _validation, args = self.validate_argument_spec({**options.ARGUMENTS, **own_options})
         try:
             topology = options.topology_of(args)
         except ValueError as error:
@@ -42,7 +43,9 @@ class ActionModule(ActionBase):
         if "observation" not in info:
             return dict(result, **info)
         now = journal.now()
-        status = document(survey.in_use, info, survey.looks, now, survey.drift, survey.open_ports)
+        monitoring = alerts.describe(**args["monitoring"]) if args["monitoring"] else None
+        status = document(survey.in_use, info, survey.looks, now, survey.drift, [*survey.open_ports, *alerts.findings(monitoring)])
+        status["monitoring"] = monitoring
         if args["dest"]:
             # Resolve the path from the operator's working directory. Replace the file atomically, because a program may be reading it.
             path = os.path.join(os.environ.get("PWD", ""), args["dest"])

@@ -21,6 +21,7 @@ from ansible_collections.horaedb.cluster.plugins.action.show import preflight_re
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding, errors, merged, report, warnings
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import ClusterModel, build
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.monitoring import Monitoring
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import warn_former, with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import HOSTS, Variables
@@ -82,6 +83,8 @@ class ActionModule(ActionBase):
             # A repair installs nothing, so a pending or failed upgrade must not prevent it.
             if args["deploy"] and not args["acquired_lock"] and not args["repair"]:
                 problems += self._artifact_findings(reader, members, nodes, states)
+            monitoring_findings, result["monitoring"] = self._check_monitoring(reader, model)
+            problems += monitoring_findings if check_all and not args["acquired_lock"] else []
         except AnsibleError as error:
             self._release_lock(args["acquired_lock"], variables)
             return dict(result, failed=True, msg=str(error))
@@ -115,6 +118,7 @@ class ActionModule(ActionBase):
         run = cluster_check.Run(reader.play_hosts, "ansible_limit" in variables, forks, storage_to_take, members.get("now", ()), members.get("later", ()))
         verdict = cluster_check.check_cluster(model.topology, observation, states, args, run)
         access_findings, result["access"] = self._check_access(reader, model, states, observation, args, run.limited)
+        result["monitored"] = [host for host, state in states.items() if result["monitoring"] or "exporter" in state.access]
         findings = findings + verdict.findings + access_findings
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
@@ -134,6 +138,15 @@ class ActionModule(ActionBase):
         if is_limited:
             findings += access_rules.limited_run(model.topology, {name: host.may_be_blocked for name, host in hosts.items()}, observation.is_running)
         return findings, access_needs.needs(model.topology, hosts)
+
+    def _check_monitoring(self, reader: Variables, model: ClusterModel) -> tuple[list[Finding], dict[str, Any]]:
+        """Return the findings about the monitoring, and the result `monitoring`."""
+        monitoring = Monitoring.read(reader, model.topology.hosts)
+        if model.unreadable or not (monitoring.servers or monitoring.values):
+            return [], {}
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import monitoring_rules
+
+        return monitoring_rules.check(reader, model.topology, monitoring)
 
     def _input_findings(self, reader: Variables, members: Mapping[str, Any], nodes: Mapping[str, Any], model: ClusterModel, check_all: bool) -> list[Finding]:
         """Find variables and files that would be ignored or misread. Without `check_all`, check only the inputs of status.yml."""
@@ -207,6 +220,7 @@ class ActionModule(ActionBase):
         )
         result["warnings"] = list(messages) + [finding.sentence() for finding in warnings(findings)]
         if errors(findings):
+            result.pop("monitoring", None)
             result.update(failed=True, msg=report(errors(findings)))
         else:
             # Omit the topology from a refusal. Its hundred lines would hide the message.

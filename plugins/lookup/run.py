@@ -36,6 +36,7 @@ notes:
   - C(login) - The user and the password for the write-read test.
   - C(member) - This host's member in the topology.
   - C(metadata_age) - The seconds since HoraeMeta's metadata was restored.
+  - C(monitoring_server SERVERS) - The settings of Prometheus and Alertmanager on this host.
   - C(moves) - The hosts to move, with their groups for C(add_host).
   - C(newest_snapshot) - The snapshot of this run with the highest revision.
   - C(node) - This host's data node in the topology.

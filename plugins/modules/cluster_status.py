@@ -31,6 +31,9 @@ options:
   dest:
     description: File on the controller to which the state is written as JSON. Relative to the working directory.
     type: path
+  monitoring:
+    description: Internal. The monitoring hosts and their answers.
+    type: dict
 attributes:
   action:
     description: Runs one command on the host and evaluates the result on the controller.

@@ -207,6 +207,8 @@ away: {description: Internal. Hosts of RV(down) whose members aren't part of thi
 former_owners: {description: Internal. Data nodes that gave shards away and need a restart., returned: always, type: list, elements: str}
 start_over: {description: "Internal. The data directories by host, if the cluster has to be recreated.", returned: with O(live), type: dict}
 access: {description: Internal. The work for the role C(horaedb.cluster.access)., returned: with O(live), type: dict}
+monitoring: {description: Internal. The work for the role C(horaedb.cluster.monitoring)., returned: when nothing is refused, type: dict}
+monitored: {description: Internal. Hosts that have or need exporters., returned: with O(live), type: list, elements: str}
 new_hosts: {description: Internal. Hosts that lack one of their daemons., returned: with O(live), type: list, elements: str}
 unseen: {description: Internal. Hosts whose disks must be checked first., returned: with RV(findings), type: list, elements: str}
 remote: {description: Internal. Data nodes with remote storage., returned: when nothing is refused, type: list, elements: str}

@@ -62,6 +62,9 @@ class Machines:
         """Return testinfra's host with this name."""
         return self._hosts[host]
 
+    def container(self, host: str) -> str:
+        return self._containers[host]
+
     def boot_id(self, host: str) -> str:
         return str(self.on(host).check_output("cat /proc/sys/kernel/random/boot_id"))
 

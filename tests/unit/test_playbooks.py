@@ -41,7 +41,7 @@ def task_files(tasks: list[dict[str, Any]], folder: pathlib.Path = ROOT) -> Iter
             if role := task.get("ansible.builtin.%s_role" % kind):
                 yield ROOT / "roles" / role["name"].removeprefix("horaedb.cluster.") / "tasks" / (role.get("tasks_from", "main") + ".yml")
             if (name := task.get("ansible.builtin.%s_tasks" % kind)) and "horaedb_cluster_hooks" not in name:
-                yield folder / name
+                yield folder / (name["file"] if isinstance(name, dict) else name)
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
@@ -61,7 +61,8 @@ def test_every_included_file_exists_under_its_literal_name() -> None:
 def test_a_failure_under_the_lock_releases_it_and_ends_the_run(path: pathlib.Path) -> None:
     is_locked = False
     for file, play in plays(path):
-        if is_locked and play["name"] != "Release the lock during a manual downtime":
+        # These plays release the lock, or run after its end.
+        if is_locked and play["name"] not in ("Release the lock during a manual downtime", "Set up the monitoring", "Remove the monitoring"):
             assert play.get("any_errors_fatal") or play.get("serial") == 1, play["name"]
             assert all("fail" in [file.stem for file in task_files(task.get("rescue", []))] for task in play["tasks"]), play["name"]
         is_locked = is_locked or file == "preflight_and_lock.yml"

@@ -66,8 +66,8 @@ class Access:
             return self.protocols
         return ["https" if self.has_tls else "http", "grpc", *([] if node.users_file else ["mysql", "postgresql"])]
 
-    def firewall_rules(self, topology: Topology, host: str) -> list[dict[str, Any]]:
-        """Return the option `rules` of the module `firewall`."""
+    def firewall_rules(self, topology: Topology, host: str, monitoring: Optional[Mapping[str, Any]] = None) -> list[dict[str, Any]]:
+        """Return the option `rules` of the module `firewall`. monitoring: the result of topology_check."""
         member, node, cluster = topology.member(host), topology.node(host), list(topology.hosts)
         rules: list[dict[str, Any]] = []
         all_ports: list[int] = []
@@ -82,6 +82,11 @@ class Access:
             rules.append({"name": "nodes", "ports": [node.http_port, node.grpc_port, *([self.transfer_port] if topology.static else [])], "hosts": cluster})
             rules.append({"name": "clients", "ports": client_ports, "networks": self.clients or [], "public": self.clients is None})
             all_ports += ports.values()
+        if monitoring:
+            exporter_ports = list(monitoring["ports"][host].values())
+            daemon_ports = [*([member.client_port] if member else []), *([node.http_port] if node else [])]
+            rules.append({"name": "monitoring", "ports": [*daemon_ports, *exporter_ports], "hosts": list(monitoring["servers"])})
+            all_ports += exporter_ports
         rules.append({"name": "administrators", "ports": all_ports, "networks": self.administrators})
         return [rule for rule in rules if rule["ports"]]
 

@@ -7,13 +7,13 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results, users
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import monitoring, role_results, users
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, Access, advertised_addresses
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation import transfer_key
@@ -33,9 +33,11 @@ class AccessState(RunState):
         """The options of the module `firewall` for this host."""
         topology, host, access = Topology.from_dict(self.topology()), self._variables["inventory_hostname"], self._access()
         sources = self.by_host("access_sources", "addresses")
+        plan = plain(self.preflight.get("monitoring", {}))
+        advertised = {**{name: [server["address"]] for name, server in plan.get("servers", {}).items()}, **advertised_addresses(topology)}
         return {
-            "rules": access.firewall_rules(topology, host),
-            "addresses": {name: [*addresses, *sources.get(name, ())] for name, addresses in advertised_addresses(topology).items()},
+            "rules": access.firewall_rules(topology, host, plan),
+            "addresses": {name: [*addresses, *sources.get(name, ())] for name, addresses in advertised.items()},
             "excluded": [name for name in topology.hosts if name not in sources],
             "own_addresses": sources.get(host, []),
             "table": bool(access.firewall),
@@ -84,6 +86,15 @@ class AccessState(RunState):
         else:
             passwords = next((content for content in self._users_files().values() if isinstance(content, dict)), {})
         return next(({"username": name, "password": password} for name, password in passwords.items()), {})
+
+    def monitoring_server(self, servers: Sequence[str]) -> dict[str, Any]:
+        """The settings of Prometheus and Alertmanager on this host. They contain secrets, so no task registers them."""
+        values: dict[str, dict[str, Any]] = {}
+        for host in [*self._groups.get("horaemeta", ()), *self._groups.get("horaedb", ()), *servers]:
+            variables = self._hostvars[host]
+            for name in filter(variables.__contains__, monitoring.VARIABLES):
+                values.setdefault(name.removeprefix(monitoring.PREFIX), {})[host] = plain(variables[name])
+        return monitoring.Monitoring(dict.fromkeys(servers, ""), values).server_settings(self._variables["inventory_hostname"])
 
     def transfer_key(self) -> str:
         """A new key for the move of a shard."""

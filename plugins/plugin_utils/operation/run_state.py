@@ -42,8 +42,14 @@ class RunState:
         return self._template(self._variables[name]) if name in self._variables else default
 
     def keyword(self, name: str) -> Any:
-        """A keyword such as `become`, from the user's play that ran the roles on this host, or else from the command line and ansible.cfg."""
-        return self._variables.get(STATE, {}).get("keywords", {}).get(name, context.CLIARGS.get(name))
+        """A keyword such as `become`, from the user's play that ran the roles on this host, or else from the command line and ansible.cfg.
+
+        A monitoring host outside of the cluster uses the keywords of the first member.
+        """
+        groups = self._variables.get("group_names", ())
+        is_outside = "horaedb_monitored" in groups and "horaemeta" not in groups and "horaedb" not in groups
+        variables = self._hostvars[self._groups["horaemeta"][0]] if is_outside else self._variables
+        return variables.get(STATE, {}).get("keywords", {}).get(name, context.CLIARGS.get(name))
 
     def topology(self) -> str:
         """The topology as JSON, with the changes of names and ports that this run has completed."""

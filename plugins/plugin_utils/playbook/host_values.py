@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.template import Templar
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import access
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import access, monitoring
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, STATE, defaults
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook.calls import Call
@@ -21,7 +21,10 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook.calls imp
 DAEMON_ROLES = {"horaemeta": MEMBER_ROLES, "horaedb": NODE_ROLES}
 GROUP_NAMES = ("horaemeta_group", "horaedb_group")
 # The inputs that remain in effect on a host after the run.
-LASTING_INPUTS = {"horaemeta": [name for name in access.DEFAULTS if name.startswith("horaedb_cluster_")], "horaedb": list(access.DEFAULTS)}
+LASTING_INPUTS = {
+    "horaemeta": [*(name for name in access.DEFAULTS if name.startswith("horaedb_cluster_")), *monitoring.VARIABLES],
+    "horaedb": [*access.DEFAULTS, *monitoring.VARIABLES],
+}
 _PROGRAMS = {"horaemeta_binary": "horaemeta", "horaedb_binary": "horaedb"}
 # A text, because Ansible only accepts plain data as a variable.
 _UNSET = "horaedb.cluster: not set"

@@ -119,6 +119,7 @@ access=''
 [ ! -e /usr/sbin/firewalld ] || ! systemctl is-active --quiet firewalld || access="$access firewalld"
 [ ! -e /sys/fs/selinux/enforce ] || access="$access selinux"
 [ ! -e /opt/horaedb-https ] || access="$access https"
+[ ! -e /opt/horaedb-node-exporter ] || access="$access exporter"
 if [ -d %(FOLDER)s ]; then
   access="$access rules"
   ! %(NFT)s list table %(TABLE)s >/dev/null 2>&1 || access="$access table"

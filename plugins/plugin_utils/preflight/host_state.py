@@ -30,8 +30,8 @@ class HostState:
     `runs`: daemon that is running, or is stopped and has data -> key of its file -> value at its start, including its user, install_dir and log_dir.
     The keeper and the proxy only have directories. The proxy also has `asks`, the members' addresses.
     `packages`: missing package that can't be installed -> reason.
-    `access`: `ufw`, `firewalld` and `selinux` if they are active; `https` if that proxy is installed; `rules` if the collection has written firewall rules,
-    `table` if its table is loaded, and `admitted` if the host still has the addresses in those rules.
+    `access`: `ufw`, `firewalld` and `selinux` if they are active; `https` and `exporter` if these services are installed; `rules` if the collection has
+    written firewall rules, `table` if its table is loaded, and `admitted` if the host still has the addresses in those rules.
     """
 
     host: str

@@ -37,6 +37,9 @@ _SYNTAX = (
     ("_image_binary", r"/[\w/.+@=,~:-]+", "an absolute path in the image"),
     ("_remove", _NAMES, "a list of names with commas and without spaces"),
     ("_replace", _NAMES, "a list of names with commas and without spaces"),
+    ("_monitoring_label", r"[\w.-]*", "a name of letters, digits, dots and hyphens"),
+    ("_monitoring_listen", r"[0-9]{1,3}(\.[0-9]{1,3}){3}:[0-9]{1,5}", "an IPv4 address with a port, such as 127.0.0.1:9090"),
+    ("_monitoring_retention", r"[1-9][0-9]*[hdwy]", "a duration such as 30d"),
     ("_textfile_dir", r"(/.*)?", "an absolute path on the members"),
 )
 # Texts that may be numbers in YAML.
@@ -137,7 +140,10 @@ def _list(name: str, option: Option, value: Any) -> Iterator[Problem]:
         yield name, _is_not(name, option, value, "a list")
         return
     for index, item in enumerate(value):
-        yield from _text(below(name, [index]), option, item)
+        if option.get("elements") != "dict":
+            yield from _text(below(name, [index]), option, item)
+        elif not isinstance(item, Mapping):
+            yield name, _is_not(below(name, [index]), option, item, "a dictionary")
 
 
 def _text_or_list(name: str, option: Option, value: Any) -> Iterator[Problem]:

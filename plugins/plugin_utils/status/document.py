@@ -72,11 +72,11 @@ def document(
     host_states: HostStates,
     now: datetime,
     drift: Optional[Sequence[SiteChange]] = None,
-    open_ports: Sequence[StatusFinding] = (),
+    further_findings: Sequence[StatusFinding] = (),
 ) -> dict[str, Any]:
     """Return the document in JSON types. info: the result of cluster_info.
 
-    drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory. open_ports: see open_ports.py.
+    drift: the changes that site.yml would make; None if the hosts weren't compared with the inventory. further_findings: of open_ports.py and alerts.py.
     """
     observation = Observation.from_dict(info["observation"])
     overview = summary(topology, observation)
@@ -91,7 +91,7 @@ def document(
         *_move_findings(topology, observation, bool(schedule.get("frozen"))),
         *_host_findings(host_states),
         *_drift_findings(drift or ()),
-        *open_ports,
+        *further_findings,
         *_snapshot_findings(info.get("snapshot"), observation.leader is not None, host_states, now),
     ]
     return {

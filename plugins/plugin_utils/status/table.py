@@ -47,10 +47,20 @@ def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
     if document["snapshot"] and not any(finding["kind"] == "snapshot" for finding in document["findings"]):
         snapshot = TakenSnapshot(**document["snapshot"])
         text.append("last snapshot of the metadata: %s ago, on %s" % (snapshot.age(now), snapshot.host))
+    text += monitoring_lines(document["monitoring"]) if document.get("monitoring") else []
     # Without a leader, a data node can't look up the table.
     if document["endpoint"] and document["leader"]:
         text.append("query:  %s" % query(document["endpoint"], document.get("needs_login", False)))
     return text
+
+
+def monitoring_lines(monitoring: Mapping[str, Any]) -> list[str]:
+    text = [
+        "monitoring: Prometheus on %s at %s, firing alerts: %s" % (server["host"], server["listen"], "unknown" if alerts is None else len(alerts))
+        for server in monitoring["servers"]
+        for alerts in [server["alerts"]]
+    ]
+    return text + (["monitoring: the files for your Prometheus are in %s" % monitoring["files"]] if monitoring["files"] else [])
 
 
 def about(document: Mapping[str, Any]) -> str:

@@ -16,7 +16,7 @@
       - ["{{ meta_proxy_executable | normpath }}", -c, -f, "@dir@/haproxy.cfg"]
     unit: "{{ __meta_proxy_parts.unit | horaedb.cluster.service_unit }}"
     files: "{{ __meta_proxy_parts.files | horaedb.cluster.host_files }}"
-    ports: ["{{ meta_proxy_port | int }}"]
+    ports: "{{ [meta_proxy_port | int] + __meta_proxy_metrics_ports }}"
     ready: "{{ __meta_proxy_parts.ready[__meta_proxy_ready | default('leader')] }}"
     ready_timeout: "{{ meta_proxy_ready_timeout | int }}"
     log: &log "{{ meta_proxy_log_dir | normpath }}/horaedb-meta-proxy.log"

@@ -18,6 +18,13 @@
   loop: "{{ ansible_play_hosts_all if preflight_result.access.values() is any else [] }}"
   changed_when: false
 
+- name: Select the hosts for the monitoring
+  ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_monitored}
+  loop: "{{ preflight_result.monitored + (plan.servers | default({}) | list) + ([plan.dir.host | default('')] | select | list) }}"
+  vars: {plan: "{{ preflight_result.monitoring }}"}
+  changed_when: false
+  when: preflight_result.monitored | length > 0
+
 # horaedb_repair=false disables the repair, except in horaedb.cluster.repair.
 - name: Select the host that repairs forgotten shards
   ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_to_plan_repair}

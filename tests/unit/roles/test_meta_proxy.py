@@ -37,7 +37,7 @@ def render(template: str, names: Sequence[str] = ()) -> str:
     environment = Environment(trim_blocks=True, keep_trailing_newline=True)
     environment.filters.update(from_json=json.loads, quote=shlex.quote)
     topology = json.dumps(good().to_dict())
-    variables = {"meta_proxy_port": 12379, "__meta_proxy_names": names, "lookup": lambda *_terms: topology}
+    variables = {"meta_proxy_port": 12379, "__meta_proxy_names": names, "__meta_proxy_metrics_ports": [12391], "lookup": lambda *_terms: topology}
     return environment.from_string((TEMPLATES / template).read_text()).render(variables)
 
 

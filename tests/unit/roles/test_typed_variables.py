@@ -23,7 +23,7 @@ FILES = [
     path
     for folder in ("roles", "playbooks")
     for path in sorted((ROOT / folder).rglob("*"))
-    if path.suffix == ".j2" or (path.suffix == ".yml" and path.parent.name not in ("meta", "defaults"))
+    if path.suffix == ".j2" or (path.suffix == ".yml" and path.parent.name not in ("meta", "defaults") and "files" not in path.relative_to(ROOT).parts)
 ]
 
 
