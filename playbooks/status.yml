@@ -35,12 +35,12 @@
   hosts: horaemeta:horaedb
   <<: *connection
   tasks:
+    # Not run_once, with which an unreachable monitoring host would end the play for all hosts.
     - name: Read the alerts
       ansible.builtin.uri: {url: "{{ preflight_result.monitoring.servers[item].url }}/api/v1/alerts", use_proxy: false, timeout: 5}
       delegate_to: "{{ item }}"
-      loop: "{{ preflight_result.monitoring.servers | default({}) | list }}"
+      loop: "{{ preflight_result.monitoring.servers | default({}) | list if inventory_hostname == ansible_play_hosts[0] else [] }}"
       register: __status_alerts
-      run_once: true
       check_mode: false
       failed_when: false  # A Prometheus without an answer is a finding.
       ignore_unreachable: true

@@ -12,7 +12,8 @@
       block:
         - name: Refuse a host with another Prometheus
           ansible.builtin.import_role: {name: horaedb.cluster.monitoring, tasks_from: check_servers}
-          run_once: true
+          # Not run_once, with which an unreachable monitoring host would end the play for all hosts.
+          when: inventory_hostname == ansible_play_hosts[0]
       rescue:
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from tests.support import canary, certificate
+from tests.support import canary, certificate, hangs
 from tests.support.cluster import until
 from tests.support.operator import Operator
 from tests.support.remote import facing
@@ -105,6 +105,7 @@ def site(inventory, tmp_path_factory, cluster, machines, webhook, files):
     for host in ("meta1", "db1"):
         # The node exporter ignores the overlay that is a container's root.
         machines.on(host).check_output("mkdir /mnt/data && mount -t tmpfs -o size=10m disk /mnt/data")
+    hangs.set_chance(machines.on, cluster)
     with logged_in("mover", PASSWORD):
         site = Resizable(Operator(Site(inventory, tmp_path_factory.mktemp("inventories"))), cluster, machines, **variables)
         site.done("schedule_backups", extra=SCHEDULE)

@@ -17,5 +17,6 @@
     msg: >-
       {{ item.key }}: another program uses the port of {{ item.value.listen }}. If it is your Prometheus, set horaedb_monitoring_group to '' and see
       horaedb_monitoring_dir in docs/monitoring.md; otherwise change horaedb_monitoring_listen. No host has been touched.
-  loop: "{{ __monitoring_ports.results | selectattr('stdout', 'defined') | selectattr('stdout', 'search', 'occupied') | map(attribute='item') }}"
+  loop: >-
+    {{ __monitoring_ports.results | default([]) | selectattr('stdout', 'defined') | selectattr('stdout', 'search', 'occupied') | map(attribute='item') }}
   loop_control: {label: "{{ item.key }}"}

@@ -16,13 +16,12 @@
   run_once: true
   any_errors_fatal: true
 
-- name: Refuse a run without work
+- name: Report that there is nothing to do
   horaedb.cluster.show:
-    refuse: true
     text: The inventory has no monitoring. Add a host to the group monitoring, or set horaedb_monitoring_dir.
   when: not __monitoring_plan
   run_once: true
-  any_errors_fatal: true
 
 - name: Converge the monitoring
   ansible.builtin.import_tasks: converge.yml
+  when: __monitoring_plan | length > 0

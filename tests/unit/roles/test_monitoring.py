@@ -29,9 +29,9 @@ def test_the_files_are_written_to_a_relative_folder(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("role_variables", "words"),
-    [({"horaedb_monitoring_dir": "out"}, "horaedb_monitoring_dir is only set for this play or role"), ({}, "The inventory has no monitoring")],
+    ("role_variables", "exit_code", "words"),
+    [({"horaedb_monitoring_dir": "out"}, 2, "horaedb_monitoring_dir is only set for this play or role"), ({}, 0, "The inventory has no monitoring")],
 )
-def test_a_call_that_could_not_work_is_refused(tmp_path, role_variables, words):
+def test_a_call_without_an_effect_names_the_reason(tmp_path, role_variables, exit_code, words):
     rc, output = play(tmp_path, role_variables)
-    assert rc == 2 and words in output and not (tmp_path / "out").exists(), output
+    assert rc == exit_code and words in output and not (tmp_path / "out").exists(), output
