@@ -11,7 +11,7 @@
     - name: Check the monitoring hosts
       block:
         - name: Refuse a host with another Prometheus
-          ansible.builtin.import_role: {name: horaedb.cluster.monitoring, tasks_from: check_servers}
+          ansible.builtin.include_role: {name: horaedb.cluster.monitoring, tasks_from: check_servers}
           # Not run_once, with which an unreachable monitoring host would end the play for all hosts.
           when: inventory_hostname == ansible_play_hosts[0]
       rescue:

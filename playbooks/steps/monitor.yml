@@ -8,4 +8,4 @@
   remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   tasks:
     - name: Install the exporters and update the targets
-      ansible.builtin.import_role: {name: horaedb.cluster.monitoring, tasks_from: converge}
+      ansible.builtin.include_role: {name: horaedb.cluster.monitoring, tasks_from: converge}
