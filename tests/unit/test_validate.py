@@ -22,6 +22,7 @@ BROKEN = {
     "artifact.binary": "horaedb_binary=/bin/true",
     "repair.assignment": "horaedb_assignment_file=/nowhere/assignment.json",
     "users.value": '{"horaedb_users": {"a,b": "secret"}}',
+    "monitoring.host": "horaedb_monitoring_group=monitors",
     "environment.unknown": '{"horaedb_environment": {"HORAEDB_SERVER_ADDRESS": "192.0.2.1"}}',
 }
 

@@ -97,9 +97,11 @@ def test_the_plan_has_every_target_and_the_certificates_but_no_secret():
 
 
 def test_the_firewall_admits_the_monitoring_hosts_to_the_metrics_only():
-    rules = Access.from_variables({**DEFAULTS, "horaedb_clients": []}).firewall_rules(TOPOLOGY, "db1", inventory().check()[1])
+    access = Access.from_variables({**DEFAULTS, "horaedb_clients": [], "horaedb_cluster_administrators": ["192.0.2.7"]})
+    rules = access.firewall_rules(TOPOLOGY, "db1", inventory().check()[1])
     ruleset = Ruleset.from_dict({"rules": rules, "addresses": {"mon1": ["192.0.2.31"]}})
     assert [port for port in ruleset.ports if ruleset.admits("192.0.2.31", port)] == [5440, 12390, 12391]
+    assert all(ruleset.admits("192.0.2.7", port) for port in (12390, 12391))
 
 
 def test_a_monitoring_host_uses_its_own_value_before_the_clusters():
