@@ -4,6 +4,9 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_moved: "{{ ansible_play_hosts_all }}", preflight_downtimes: "{{ ansible_play_hosts_all }}"}
 
+- name: Check the monitoring hosts
+  ansible.builtin.import_playbook: steps/check_monitoring.yml
+
 - name: Select the hosts to move
   hosts: horaemeta:horaedb
   <<: &connection

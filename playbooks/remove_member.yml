@@ -39,6 +39,9 @@
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_replaced: "{{ horaemeta_remove | default('') | split(',') }}"}
 
+- name: Check the monitoring hosts
+  ansible.builtin.import_playbook: steps/check_monitoring.yml
+
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 

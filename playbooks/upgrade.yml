@@ -5,6 +5,9 @@
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
 
+- name: Check the monitoring hosts
+  ansible.builtin.import_playbook: steps/check_monitoring.yml
+
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
