@@ -20,7 +20,7 @@
     files: "{{ __shard_keeper_derived.files }}"
     links: "{{ __shard_keeper_derived.links }}"
     ports: ["{{ shard_keeper_port | int }}"]
-    bind: "{{ __shard_keeper_derived.config.bind }}"
+    bind: "{{ '0.0.0.0' if preflight_result.monitoring | default({}) else '127.0.0.1' }}"
     ready:
       kind: http
       url: http://127.0.0.1:{{ shard_keeper_port | int }}/
