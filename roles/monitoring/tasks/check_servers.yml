@@ -11,6 +11,7 @@
   changed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Refuse a host whose port is in use
   ansible.builtin.fail:
