@@ -237,8 +237,12 @@ class FakeNode:
 
     def __post_init__(self) -> None:
         self.http = Server(self.answer)
-        self.grpc = socket.create_server(("127.0.0.1", 0))
-        self.grpc_port: int = self.grpc.getsockname()[1]
+        # This socket never listens. It keeps parallel tests from getting the port after a test has closed `grpc`.
+        self._reservation = socket.socket()
+        self._reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        self._reservation.bind(("127.0.0.1", 0))
+        self.grpc_port: int = self._reservation.getsockname()[1]
+        self.grpc = socket.create_server(("127.0.0.1", self.grpc_port))
 
     def model(self) -> Node:
         return Node(
@@ -290,6 +294,7 @@ class FakeNode:
     def stop(self) -> None:
         self.http.stop()
         self.grpc.close()
+        self._reservation.close()
 
 
 class World:
