@@ -6,7 +6,7 @@ from typing import Any, Callable
 
 import pytest
 
-from tests.unit.helpers.keeper_world import NODES, other, own, service, settings, spread
+from tests.unit.helpers.keeper_world import NODES, decisions, other, own, service, settings, spread
 
 START = 1000.0
 
@@ -51,32 +51,32 @@ def poll_with_db1_silent(keeper: Any, seconds: float, start: float = START, **ch
 
 
 def test_a_node_silent_beyond_the_threshold_causes_a_move(keeper: Any) -> None:
-    assert poll_with_db1_silent(keeper, 2.0).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 2.0).action == decisions.WATCH
     decision = poll(keeper, START + 2.5, silent=("db1",))
-    assert (decision.action, decision.target) == (service.MOVE, "m2")
+    assert (decision.action, decision.target) == (decisions.MOVE, "m2")
     assert decision.identity == "silent db1" and "connection refused" in decision.reason
 
 
 def test_an_answer_resets_the_silence(keeper: Any) -> None:
     poll_with_db1_silent(keeper, 2.0)
     poll(keeper, START + 2.5)
-    assert poll_with_db1_silent(keeper, 2.0, START + 2.5).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 2.0, START + 2.5).action == decisions.WATCH
 
 
 def test_a_silent_node_without_shards_causes_no_move(keeper: Any) -> None:
     view = {shard: names for shard, names in spread().items() if "db1" not in names}
-    assert poll_with_db1_silent(keeper, 10, view=view).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 10, view=view).action == decisions.WATCH
 
 
 def test_an_unknown_node_in_the_shard_map_is_reported() -> None:
     decision = poll(new_keeper(), START + 1, view={**spread(), 7: ("192.0.2.99:8831",)})
-    assert decision.action == service.WATCH and "192.0.2.99:8831" in decision.reason
+    assert decision.action == decisions.WATCH and "192.0.2.99:8831" in decision.reason
 
 
 def test_a_poll_without_a_result_does_not_count_as_silence(keeper: Any) -> None:
     """Otherwise a hanging resolver on the keeper's host makes all nodes look silent."""
     keeper.own(own(START + 60))
-    assert keeper.step(START + 60).action == service.WATCH and keeper.silence("db1", START + 60) == 0
+    assert keeper.step(START + 60).action == decisions.WATCH and keeper.silence("db1", START + 60) == 0
 
 
 def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
@@ -84,7 +84,7 @@ def test_a_node_that_was_silent_before_this_leadership_is_safe() -> None:
     keeper = service.Keeper(settings(), START - 60)
     poll_with_db1_silent(keeper, 5, START - 0.5, etcd_leader=2, term=1)
     decision = poll_with_db1_silent(keeper, 60, START + 5, term=2)
-    assert decision.action == service.WATCH and decision.identity == "safe db1"
+    assert decision.action == decisions.WATCH and decision.identity == "safe db1"
 
 
 def test_a_safe_node_is_protected_again_after_it_answers() -> None:
@@ -92,7 +92,7 @@ def test_a_safe_node_is_protected_again_after_it_answers() -> None:
     poll_with_db1_silent(keeper, 5, START - 0.5, etcd_leader=2, term=1)
     poll_with_db1_silent(keeper, 20, START + 5, term=2)
     poll(keeper, START + 26, term=2)
-    assert poll_with_db1_silent(keeper, 2.5, START + 26, term=2).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5, START + 26, term=2).action == decisions.MOVE
 
 
 def test_a_leader_that_was_unreachable_can_still_expire_nodes(keeper: Any) -> None:
@@ -100,29 +100,29 @@ def test_a_leader_that_was_unreachable_can_still_expire_nodes(keeper: Any) -> No
     for number in range(1, 8):
         keeper.own(None, "nothing within 2 s")
         keeper.failed("db1", START + number * 0.5, "connection refused")
-        assert keeper.step(START + number * 0.5).action == service.IDLE
-    assert poll(keeper, START + 4, silent=("db1",)).action == service.MOVE
+        assert keeper.step(START + number * 0.5).action == decisions.IDLE
+    assert poll(keeper, START + 4, silent=("db1",)).action == decisions.MOVE
 
 
 def test_a_new_term_of_a_single_member_is_a_new_leadership() -> None:
     """A restarted single member has forgotten all nodes, so the leader's name can't identify a leadership."""
     keeper = new_keeper(others=())
     poll_with_db1_silent(keeper, 1.0, others=())
-    assert poll_with_db1_silent(keeper, 10, START + 1, others=(), term=3).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 10, START + 1, others=(), term=3).action == decisions.WATCH
 
 
 def test_an_immediately_reelected_leader_can_still_expire_nodes(keeper: Any) -> None:
     """HoraeMeta may have stayed leader during etcd's election, and would then drop the node."""
     poll_with_db1_silent(keeper, 1.0)
     poll(keeper, START + 1.5, silent=("db1",), etcd_leader=0)
-    assert poll_with_db1_silent(keeper, 5.5, START + 1.5, term=3).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 5.5, START + 1.5, term=3).action == decisions.MOVE
 
 
 def test_a_leader_that_was_a_follower_in_between_has_forgotten_nodes(keeper: Any) -> None:
     """Otherwise two members would pass the leadership back and forth."""
     poll_with_db1_silent(keeper, 1.0)
     poll(keeper, START + 1.5, silent=("db1",), etcd_leader=2, term=3)
-    assert poll_with_db1_silent(keeper, 30, START + 1.5, term=4).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 30, START + 1.5, term=4).action == decisions.WATCH
 
 
 IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
@@ -139,13 +139,13 @@ IDLE_CASES: list[tuple[str, dict[str, Any], str]] = [
 def test_the_keeper_is_idle_and_reports_the_reason(keeper: Any, changes: dict[str, Any], topic: str) -> None:
     """A move during a repair could start the dynamic scheduler, and a move must not be requested from a follower."""
     decision = poll_with_db1_silent(keeper, 5, **changes)
-    assert decision.action == service.IDLE and decision.identity == topic
+    assert decision.action == decisions.IDLE and decision.identity == topic
 
 
 def test_the_keeper_of_a_follower_stands_by() -> None:
     """Two keepers must not act at the same time."""
     decision = poll_with_db1_silent(new_keeper(), 5, etcd_leader=2, leader_url="http://192.0.2.12:2379")
-    assert decision.action == service.STANDBY
+    assert decision.action == decisions.STANDBY
 
 
 def test_the_keeper_is_idle_if_its_members_state_is_stale(keeper: Any) -> None:
@@ -153,7 +153,7 @@ def test_the_keeper_is_idle_if_its_members_state_is_stale(keeper: Any) -> None:
     for number in range(1, 10):
         keeper.failed("db1", START + number, "connection refused")
         decision = keeper.step(START + number)
-    assert decision.action == service.IDLE and decision.identity == "own"
+    assert decision.action == decisions.IDLE and decision.identity == "own"
 
 
 UNSUITABLE_MEMBERS: list[tuple[str, Callable[[str, float], Any]]] = [
@@ -175,10 +175,10 @@ def test_an_unsuitable_member_is_not_chosen_as_successor(keeper: Any, member_sta
     keeper.other("m2", member_state("m2", at))
     keeper.other("m3", member_state("m3", at))
     decision = keeper.step(at)
-    assert decision.action == service.IDLE and decision.identity == "no target silent db1"
+    assert decision.action == decisions.IDLE and decision.identity == "no target silent db1"
     keeper.other("m3", other("m3", at))
     decision = keeper.step(at + 0.1)
-    assert (decision.action, decision.target) == (service.MOVE, "m3")
+    assert (decision.action, decision.target) == (decisions.MOVE, "m3")
 
 
 def test_a_member_that_reports_no_leader_is_the_last_choice() -> None:
@@ -201,7 +201,7 @@ def test_a_failed_move_is_retried_with_another_member_and_backoff(keeper: Any) -
     for number in range(60):
         at = START + 2.5 + number * 0.5
         decision = poll(keeper, at, silent=("db1",))
-        if decision.action == service.MOVE:
+        if decision.action == decisions.MOVE:
             attempts.append((at - START - 2.5, decision.target))
             keeper.done(at, "timed out")
     assert [target for _at, target in attempts][:4] == ["m2", "m3", "m2", "m3"]
@@ -214,8 +214,8 @@ def test_a_move_without_effect_is_repeated(keeper: Any) -> None:
     """A successful response doesn't prove that the leadership moved."""
     poll_with_db1_silent(keeper, 2.5)
     keeper.done(START + 2.5, "")
-    assert poll(keeper, START + 3, silent=("db1",)).action == service.WATCH
-    assert poll_with_db1_silent(keeper, 1.5, START + 3).action == service.MOVE
+    assert poll(keeper, START + 3, silent=("db1",)).action == decisions.WATCH
+    assert poll_with_db1_silent(keeper, 1.5, START + 3).action == decisions.MOVE
 
 
 def test_a_leadership_lasts_at_least_5_seconds() -> None:
@@ -223,18 +223,18 @@ def test_a_leadership_lasts_at_least_5_seconds() -> None:
     keeper = service.Keeper(settings(), START - 60)
     poll(keeper, START, etcd_leader=2, term=1)
     poll(keeper, START + 0.5, term=2)
-    assert poll_with_db1_silent(keeper, 4.5, START + 0.5, term=2).action == service.WATCH
-    assert poll(keeper, START + 5.5, silent=("db1",), term=2).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 4.5, START + 0.5, term=2).action == decisions.WATCH
+    assert poll(keeper, START + 5.5, silent=("db1",), term=2).action == decisions.MOVE
 
 
 def test_the_silence_threshold_is_higher_only_while_the_lock_is_held() -> None:
     """A planned restart must not cause a move, and the lock of a dead controller must not cost shards."""
     keeper = new_keeper()
-    assert poll_with_db1_silent(keeper, 5.5, locked=True).action == service.WATCH
-    assert poll(keeper, START + 6, silent=("db1",), locked=True).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 5.5, locked=True).action == decisions.WATCH
+    assert poll(keeper, START + 6, silent=("db1",), locked=True).action == decisions.MOVE
     keeper = new_keeper()
-    assert poll_with_db1_silent(keeper, 4, locked=True).action == service.WATCH
-    assert poll(keeper, START + 4.5, silent=("db1",), locked=False).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 4, locked=True).action == decisions.WATCH
+    assert poll(keeper, START + 4.5, silent=("db1",), locked=False).action == decisions.MOVE
 
 
 def test_time_in_suspension_does_not_count_as_silence(keeper: Any) -> None:
@@ -243,37 +243,37 @@ def test_time_in_suspension_does_not_count_as_silence(keeper: Any) -> None:
     keeper.failed("db1", later, "nothing within 1 s")
     keeper.own(own(later))
     keeper.other("m2", other("m2", later))
-    assert keeper.step(later).action == service.WATCH
-    assert poll(keeper, later + 0.5).action == service.WATCH
-    assert poll_with_db1_silent(keeper, 2.5, later + 0.5).action == service.MOVE
+    assert keeper.step(later).action == decisions.WATCH
+    assert poll(keeper, later + 0.5).action == decisions.WATCH
+    assert poll_with_db1_silent(keeper, 2.5, later + 0.5).action == decisions.MOVE
 
 
 def test_a_slow_action_is_not_mistaken_for_suspension(keeper: Any) -> None:
     """Otherwise each attempt that times out would reset the silence of the nodes."""
     poll_with_db1_silent(keeper, 2.5)
     keeper.done(START + 5.5, "timed out")
-    assert poll(keeper, START + 6, silent=("db1",)).action == service.MOVE
+    assert poll(keeper, START + 6, silent=("db1",)).action == decisions.MOVE
     assert keeper.silence("db1", START + 6) == 6
 
 
 def test_a_single_member_is_restarted_but_not_again_during_the_restart() -> None:
     keeper = new_keeper(others=())
-    assert poll_with_db1_silent(keeper, 5.5, others=()).action == service.WATCH
-    assert poll(keeper, START + 6, others=(), silent=("db1",)).action == service.RESTART
+    assert poll_with_db1_silent(keeper, 5.5, others=()).action == decisions.WATCH
+    assert poll(keeper, START + 6, others=(), silent=("db1",)).action == decisions.RESTART
     keeper.done(START + 6, "")
-    assert poll_with_db1_silent(keeper, 4.5, START + 6, others=()).action == service.WATCH
+    assert poll_with_db1_silent(keeper, 4.5, START + 6, others=()).action == decisions.WATCH
     assert keeper.counts["restart_done"] == 1
 
 
 def test_a_node_that_caused_a_move_gets_more_time_for_ten_minutes(keeper: Any) -> None:
     """A flapping node must not cause an election each time. A node that was back only briefly gets no extra time."""
-    assert poll_with_db1_silent(keeper, 2.5).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5).action == decisions.MOVE
     for start, gets_more_time in ((START + 10, True), (START + 30, True), (START + 700, False)):
         for number in range(15):
-            assert poll(keeper, start + number * 0.5).action == service.WATCH
-        assert poll_with_db1_silent(keeper, 2.5, start + 7).action == (service.WATCH if gets_more_time else service.MOVE)
+            assert poll(keeper, start + number * 0.5).action == decisions.WATCH
+        assert poll_with_db1_silent(keeper, 2.5, start + 7).action == (decisions.WATCH if gets_more_time else decisions.MOVE)
     poll(keeper, START + 710)
-    assert poll_with_db1_silent(keeper, 2.5, START + 710).action == service.MOVE
+    assert poll_with_db1_silent(keeper, 2.5, START + 710).action == decisions.MOVE
 
 
 @pytest.fixture
@@ -290,36 +290,36 @@ def map_without(*shards: int) -> dict[str, Any]:
 
 def test_a_silent_node_causes_no_move_in_a_dynamic_cluster(dynamic_keeper: Any) -> None:
     """The scheduler handles the failover."""
-    assert poll_with_db1_silent(dynamic_keeper, 30, START + 1, **map_without()).action == service.WATCH
+    assert poll_with_db1_silent(dynamic_keeper, 30, START + 1, **map_without()).action == decisions.WATCH
 
 
 def test_served_shards_missing_from_the_map_cause_a_delayed_move(dynamic_keeper: Any) -> None:
     """The delay keeps a failover in progress from being mistaken for a lost shard map."""
     actions = poll_actions(dynamic_keeper, 12, START + 0.5, **map_without(0, 3))
-    assert actions.index(service.MOVE) == 20 and set(actions[:20]) == {service.WATCH}
+    assert actions.index(decisions.MOVE) == 20 and set(actions[:20]) == {decisions.WATCH}
     assert dynamic_keeper.decision.identity == "missing %s" % [("db1", 0), ("db1", 3)]
 
 
 def test_short_gaps_in_the_shard_map_do_not_add_up(dynamic_keeper: Any) -> None:
-    assert service.MOVE not in poll_actions(dynamic_keeper, 9, START + 0.5, **map_without(0))
+    assert decisions.MOVE not in poll_actions(dynamic_keeper, 9, START + 0.5, **map_without(0))
     poll(dynamic_keeper, START + 10, **map_without())
-    assert service.MOVE not in poll_actions(dynamic_keeper, 9, START + 10, **map_without(0))
+    assert decisions.MOVE not in poll_actions(dynamic_keeper, 9, START + 10, **map_without(0))
 
 
 def test_a_shard_that_this_leader_never_mapped_causes_no_move() -> None:
     """Otherwise the leadership would move endlessly for a map that a move can't fix."""
     keeper = service.Keeper(settings(topology_type="dynamic"), START - 60)
     poll(keeper, START, etcd_leader=2, term=1, topology_type="dynamic")
-    assert service.MOVE not in poll_actions(keeper, 120, START, **map_without(0, 3))
+    assert decisions.MOVE not in poll_actions(keeper, 120, START, **map_without(0, 3))
 
 
 def test_missing_shards_cause_no_move_while_the_lock_is_held(dynamic_keeper: Any) -> None:
     """A move must not interfere with a playbook's restart in a dynamic cluster."""
-    assert service.MOVE not in poll_actions(dynamic_keeper, 60, START + 0.5, locked=True, **map_without(0))
+    assert decisions.MOVE not in poll_actions(dynamic_keeper, 60, START + 0.5, locked=True, **map_without(0))
 
 
 def test_a_single_member_of_a_dynamic_cluster_is_never_restarted() -> None:
     keeper = new_keeper(others=(), topology_type="dynamic")
     poll(keeper, START + 0.5, (), **map_without())
     actions = poll_actions(keeper, 30, START + 0.5, others=(), **map_without(0))
-    assert set(actions) == {service.WATCH, service.IDLE}
+    assert set(actions) == {decisions.WATCH, decisions.IDLE}
