@@ -10,6 +10,7 @@ import json
 import socket
 import threading
 import time
+import weakref
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -66,11 +67,20 @@ MEMBER = Member(
 )
 
 
+def reserve_port(owner: object) -> int:
+    """Return a free port that parallel tests can't get while `owner` exists, even when nothing listens on it."""
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    weakref.finalize(owner, reservation.close)
+    return int(reservation.getsockname()[1])
+
+
 class Server:
     """An HTTP server on one port. With `hang` set, requests get no answer; after stop(), connections are refused."""
 
     def __init__(self, answer: Callable[[str, str, Any], Reply]) -> None:
-        self.answer, self.hang, self.port = answer, False, 0
+        self.answer, self.hang, self.port = answer, False, reserve_port(self)
         self.start()
 
     def start(self) -> None:
@@ -103,7 +113,6 @@ class Server:
 
         self._server = ThreadingHTTPServer(("127.0.0.1", self.port), Handler)
         self._server.daemon_threads = True
-        self.port = self._server.server_address[1]
         self.url = "http://127.0.0.1:%d" % self.port
         threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()
 
@@ -237,11 +246,7 @@ class FakeNode:
 
     def __post_init__(self) -> None:
         self.http = Server(self.answer)
-        # This socket never listens. It keeps parallel tests from getting the port after a test has closed `grpc`.
-        self._reservation = socket.socket()
-        self._reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        self._reservation.bind(("127.0.0.1", 0))
-        self.grpc_port: int = self._reservation.getsockname()[1]
+        self.grpc_port = reserve_port(self)
         self.grpc = socket.create_server(("127.0.0.1", self.grpc_port))
 
     def model(self) -> Node:
@@ -294,7 +299,6 @@ class FakeNode:
     def stop(self) -> None:
         self.http.stop()
         self.grpc.close()
-        self._reservation.close()
 
 
 class World:
