@@ -57,7 +57,8 @@ def test_stopped_keepers_and_forgotten_shards(site, webhook, prometheus):
     machines.revive("db2", "horaedb")
     cluster.assert_whole(60)
     webhook.wait_until_resolved(90)
-    assert prometheus.query('horaedb_shard_keeper_repairs_total{result="done"} > 0')
+    # Any keeper's scrape resolves the alert, but only one keeper counts the repair.
+    until(lambda: None if prometheus.query('horaedb_shard_keeper_repairs_total{result="done"} > 0') else "no repair is counted", 30)
     site.clients.assert_kept()
 
 
