@@ -26,7 +26,10 @@ SETS = {
 # Scenarios without tight time limits. The others measure outages, and run alone.
 SHARING_SCENARIOS = ("access", "airgap", "artifacts", "container", "dynamic", "guards", "releases", "remote-moves", "reuse", "scale", "standalone")
 # Software that single scenarios need besides Ansible and an engine.
-SCENARIO_NEEDS = {"airgap": (WHEELS,), "artifacts": (REGISTRY,), "dynamic": (KAFKA,), "releases": (HISTORY,), "remote-moves": (KAFKA,), "scale": (KAFKA,)}
+SCENARIO_NEEDS = {
+    **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,)},
+    **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
+}
 # The unit tests of code that Ansible runs. They take as long as all other unit tests together.
 WITH_ANSIBLE = tuple(
     f"tests/unit/{name}" for name in ("action", "callback", "modules", "roles", "test_examples.py", "test_playbooks.py", "test_tags.py", "test_validate.py")

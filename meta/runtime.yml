@@ -38,6 +38,7 @@ action_groups:
     - data_move
     - etcd_member
     - firewall
+    - former_daemon
     - host_check
     - lost_tables
     - meta_leader
@@ -52,4 +53,5 @@ action_groups:
     - shard_evidence
     - show
     - storage_check
+    - takeover_plan
     - topology_check

@@ -19,6 +19,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import con
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS as ACCESS_DEFAULTS
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import build
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import HOSTS, Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import starts_own_playbook
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook import record
@@ -100,6 +101,10 @@ class ActionModule(ActionBase):
 
             result.update(recorded_variables.compare(self._task, variables, host, ["horaemeta"] * len(members) + ["horaedb"] * len(nodes), entries))
             state = replace(state, lacking_variables=result.pop("lacking_variables"))
+        # The results of takeover.yml's examination.
+        former = {daemon: plain(variables["__former_" + daemon].get("runs")) for daemon in ("horaemeta", "horaedb") if "__former_" + daemon in variables}
+        if any(former.values()) and host == variables["inventory_hostname"]:
+            state = replace(state, runs={**state.runs, **{daemon: runs for daemon, runs in former.items() if runs}}, is_taken_over=True)
         findings = host_rules.problems(state, python)
         result.update(changed=False, state=state.to_dict())
         if findings:

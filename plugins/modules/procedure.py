@@ -49,6 +49,7 @@ moves: {description: The planned moves of shards., returned: by C(plan_moves), t
 hosts: {description: The sources and targets of these moves., returned: by C(plan_moves), type: list, elements: str}
 notes: {description: The data node's notes about moved shards., returned: by C(read_move_notes), type: dict}
 places: {description: The host of each moved shard., returned: by C(locate_moved_shards), type: dict}
+former: {description: The daemon that was started by hand., returned: by C(resume_former) and C(examine_former), type: dict}
 messages: {description: Information for the operator., returned: always, type: list, elements: str}
 kind: {description: The kind of failure., returned: failure, type: str}
 """

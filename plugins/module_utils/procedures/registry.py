@@ -22,7 +22,13 @@ def procedure(name: str) -> Callable[..., Any]:
 
 
 def _other_procedures() -> List[Callable[..., Any]]:
-    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import move_shard, rebalance, restore_moves
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import (
+        examine_former,
+        move_shard,
+        rebalance,
+        restore_moves,
+        take_over,
+    )
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.accounts import create_account
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.downtime import (
         return_data_node,
@@ -58,4 +64,6 @@ def _other_procedures() -> List[Callable[..., Any]]:
         *(move_shard.begin_move, move_shard.offer_shard, move_shard.copy_shard, move_shard.switch_shard, move_shard.end_move),
         *(restore_moves.read_move_notes, restore_moves.locate_moved_shards, restore_moves.follow_moves, restore_moves.release_moved_shards),
         *(restore_moves.adjust_replaced_disk, rebalance.record_node_count),
+        *(examine_former.resume_former, examine_former.examine_former, examine_former.record_former),
+        *(take_over.check_takeover, take_over.check_directories, take_over.take_over_member, take_over.take_over_data_node),
     ]

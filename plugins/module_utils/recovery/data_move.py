@@ -61,7 +61,7 @@ def copy_ahead(moves: Sequence[Tuple[str, str]]) -> bool:
     """Copy the files that never change while the daemon runs. Return True if there were any. move() copies the rest during the downtime."""
     copied = False
     for source, target in _unfinished(moves):
-        _begin(target)
+        mark_unfinished(target)
         _remove_unfinished(source, target)
         copied = _copy_finished(source, target) or copied
     return copied
@@ -71,7 +71,7 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
     """Copy the data of the stopped daemon. Return True if anything had to be copied. Safe to repeat after an interruption."""
     pending = _unfinished(moves)
     for source, target in pending:
-        _begin(target)
+        mark_unfinished(target)
         _remove_unfinished(source, target)
         _copy_finished(source, target)
         names = [os.path.join(source, name) for name in entries(source)]
@@ -92,7 +92,8 @@ def _unfinished(moves: Sequence[Tuple[str, str]]) -> List[Tuple[str, str]]:
     return [(source, target) for source, target in moves if os.path.exists(os.path.join(target, FILLING)) or not _is_identical(source, target)]
 
 
-def _begin(target: str) -> None:
+def mark_unfinished(target: str) -> None:
+    """Allow a later move to overwrite the directory."""
     os.makedirs(target, mode=0o750, exist_ok=True)
     with open(os.path.join(target, FILLING), "w", encoding="utf-8"):
         pass

@@ -67,8 +67,8 @@ def refuse_foreign_unit(host: Host, layout: Layout, host_state: ServiceFacts) ->
         raise Refused("%s is %s." % (layout.unit, problem))
     if host_state.unit is not None and host_state.current is None and generation_of(host_state.unit) is None:
         raise Refused(
-            "%s exists but wasn't installed by this collection, which doesn't take over existing daemons. If it is no longer needed, remove it: "
-            "systemctl disable --now %s; rm %s"
+            "%s exists but wasn't installed by this collection. To keep its cluster, run horaedb.cluster.takeover. If it is no longer needed, "
+            "remove it: systemctl disable --now %s; rm %s"
             % (layout.unit, layout.service, layout.unit)
         )
 

@@ -74,7 +74,8 @@ def _converge(host: Host, desired: Desired, options: Mapping[str, Any], check_mo
     from ansible_collections.horaedb.cluster.plugins.module_utils.common import redact
     from ansible_collections.horaedb.cluster.plugins.module_utils.service import diff, preconditions
 
-    preconditions.refuse_foreign_unit(host, desired.layout, host_state)
+    if options["state"] != plan.STAGED:  # staging leaves the unit alone, and a takeover does it beside the former unit
+        preconditions.refuse_foreign_unit(host, desired.layout, host_state)
     lacks_binary = _lacks_binary(desired, host_state) and not host_state.same_binary
     _check_preconditions(host, options, desired, host_state, steps, lacks_binary)
     redactor = redact.Redactor([*options["secrets"], (options.get("image") or {}).get("password") or ""])

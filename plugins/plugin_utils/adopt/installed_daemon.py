@@ -19,6 +19,8 @@ root= cwd= pid=
 if [ -z "$unit$config" ]; then
     pid=$(pgrep -o -x "$(printf %.15s "$program")")
     [ -z "$pid" ] || unit=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$pid/cgroup" | tail -n 1)
+    # A process from a login or from cron is a part of their units.
+    case $unit in ssh* | cron* | rc-local.service | user@*) unit= ;; esac
     [ -n "$pid" ] || unit=$(grep -ls "$program" /etc/systemd/system/*.service /usr/lib/systemd/system/*.service /lib/systemd/system/*.service | head -n 1)
     unit=${unit##*/}
 fi

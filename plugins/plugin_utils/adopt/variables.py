@@ -29,11 +29,12 @@ _SECRET = re.compile(r"secret|password|passwd|token|credential|key_id", re.IGNOR
 
 @dataclass(frozen=True)
 class Adopted:
-    """The result of the conversion. `notes`: steps and settings that variables can't express."""
+    """The result of the conversion. `notes`: steps and settings that variables can't express. `omissions`: the notes about missing values."""
 
     variables: dict[str, Any]
     notes: list[str]
     findings: list[dict[str, Any]]
+    omissions: list[str]
 
     def text(self) -> str:
         return yaml.safe_dump(self.variables, sort_keys=False, default_flow_style=False, width=120)
@@ -68,17 +69,16 @@ def adopted(daemon: str, installed: InstalledDaemon, version: str | None, defaul
     }
     if other_variables:
         variables["%s_environment" % daemon] = other_variables
-    return Adopted(variables, [*_notes(daemon, installed, unknown_keys), *converter.notes], findings)
+    omissions = ["Left out, because the daemon doesn't know them: %s." % ", ".join(unknown_keys)] * bool(unknown_keys) + converter.notes
+    return Adopted(variables, [*_notes(daemon, installed), *omissions], findings, omissions)
 
 
-def _notes(daemon: str, installed: InstalledDaemon, unknown_keys: list[str]) -> list[str]:
+def _notes(daemon: str, installed: InstalledDaemon) -> list[str]:
     notes = ["The program is run as: %s. Copy it to the controller and name it %s_binary." % (installed.command or "unknown", daemon)]
     if MARK in installed.environment:
         notes.append("This collection installed it: there is nothing to adopt.")
     elif installed.unit:
         notes.append("The unit %s is not taken over. Stop and disable it before this collection's own starts." % installed.unit)
-    if unknown_keys:
-        notes.append("Left out, because the daemon doesn't know them: %s." % ", ".join(unknown_keys))
     if installed.user == "root":
         notes.append(
             "It runs as root. Leave %s_user at its default, and give the data directory to that user while the daemon is stopped." % daemon
@@ -179,9 +179,8 @@ class _Converter:
             return {name: self._masked(value, (*path, name)) for name, value in tree.items()}
         node = self._schema.paths.get(".".join(path))
         secret = node.secret if isinstance(node, Key) else bool(path and _SECRET.search(path[-1]))
-        if secret or self._show_secrets or not isinstance(tree, str):
-            return self.hidden(tree, ".".join(path), secret)
-        return schema_values.masked(tree)
+        # A URL may contain a password.
+        return self.hidden(tree, ".".join(path), secret or (isinstance(tree, str) and schema_values.masked(tree) != tree))
 
 
 def _inventory_keys(daemon: str) -> list[str]:

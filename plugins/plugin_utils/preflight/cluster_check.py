@@ -64,6 +64,9 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
         if any(state.restored for state in states.values()):  # the metadata may be older than a change of the data nodes
             ignored_rules += [live_rules.nodes_added.id, live_rules.nodes_removed.id]
         findings = [finding for finding in findings if finding.rule not in (*live_rules.PENDING, *ignored_rules)]
+    if any(state.is_taken_over for state in states.values()):
+        # Upstream's default count of 2 leaves further data nodes without shards. The takeover corrects the count.
+        findings = [finding for finding in findings if finding.rule not in (live_rules.node_count.id, live_rules.nodes_added.id)]
     findings = live_rules.expected(findings, topology, observed, args["replaced"])
     moving = running_rules.moving(topology, states, args["moved"])
     returned["moving"] = [move.to_dict() for move in moving]

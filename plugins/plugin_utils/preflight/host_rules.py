@@ -79,6 +79,12 @@ def uninstallable_packages(state: HostState) -> Faults:
         )
 
 
+@rule("host.takeover")
+def unfinished_takeover(state: HostState) -> Faults:
+    if state.has_unfinished_takeover and not state.is_taken_over:
+        yield (state.host,), "its takeover is unfinished, so its data may be in the former directory.", "Run horaedb.cluster.takeover again."
+
+
 def problems(state: HostState, python: str) -> List[Finding]:
     """Return the findings of a reachable host. `python` is the interpreter that Ansible would use."""
-    return not_root(state) + old_python(state, python) + old_systemd(state) + uninstallable_packages(state)
+    return not_root(state) + old_python(state, python) + old_systemd(state) + uninstallable_packages(state) + unfinished_takeover(state)

@@ -17,6 +17,7 @@ from typing import Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import places as firewall_places
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MARK
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import places as takeover_places
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Change, values_of_keys
 
 # `held` prints yes for the first path that contains a non-empty file or can't be read. Caches, traces and replaced data don't count.
@@ -177,7 +178,10 @@ for path in %(links)s; do
   [ -d "$path" ] && kind=directory || kind=missing
   echo "link $path $kind $(readlink -m -- "$path")"
 done
-for name in horaemeta horaedb; do [ ! -e "/etc/systemd/system/$name.service" ] || echo "installed $name"; done
+for name in horaemeta horaedb; do
+  [ ! -e "/etc/systemd/system/$name.service" ] || echo "installed $name"
+  [ ! -e "%(takeover)s" ] || echo takeover=yes
+done
 """
 
 # Prints the reason why a missing package can't be installed. The download tests the package sources; its files are removed.
@@ -250,6 +254,7 @@ def script(
         "not_ours": " ".join("! -name '%s'" % name for name in _OURS),
         "restored": UNFINISHED,
         "test_table": TEST_TABLE,
+        "takeover": "%s/$name/%s" % (takeover_places.FOLDER, takeover_places.UNFINISHED),
     }
     try_packages = _PACKAGES % {"packages": shlex.join(word for package in packages for word in package)} if packages else ""
     return "shown=''" + runs_script() + _SCRIPT % parameters + try_packages

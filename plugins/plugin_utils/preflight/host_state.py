@@ -55,6 +55,9 @@ class HostState:
     lacking_variables: Sequence[str] = field(default_factory=list)
     links: Mapping[str, Tuple[bool, str]] = field(default_factory=dict)
     installed: Sequence[str] = field(default_factory=list)
+    # An interrupted takeover has left a former daemon. With `is_taken_over`, this run replaces it, and `runs` has its directories.
+    has_unfinished_takeover: bool = False
+    is_taken_over: bool = False
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))
@@ -89,6 +92,7 @@ def parse(host: str, stdout: str) -> HostState:
         packages=dict(_package(line) for line in lines if line.startswith("package ")),
         access=access_of(stdout),
         links=dict(_link(line) for line in lines if line.startswith("link ")),
+        has_unfinished_takeover="takeover" in pairs,
         installed=[line.split()[1] for line in lines if line.startswith("installed ")],
     )
 

@@ -57,11 +57,11 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_downtime_timeout": {
         "type": "int",
         "description": "downtime.yml: time limit of the reboot or the command in seconds, 600 by default. "
-        "backup_data.yml, restore_data.yml and move.yml: time limit of each copy in seconds, 3600 by default.",
+        "backup_data.yml, restore_data.yml, move.yml and takeover.yml: time limit of each copy in seconds, 3600 by default.",
     },
-    "horaedb_repair": {"type": "bool", "description": "False: no playbook but repair.yml restores forgotten shards. See also shard_keeper_repair."},
-    "horaedb_repair_from_evidence": {"type": "bool", "description": "repair.yml: accept the assignment that was derived from the data on the disks."},
-    "horaedb_assignment_file": {"type": "path", "description": "repair.yml: JSON file with the inventory host of each shard, if there is no record of them."},
+    "horaedb_repair": {"type": "bool", "description": "False: only repair.yml and takeover.yml restore forgotten shards. See also shard_keeper_repair."},
+    "horaedb_repair_from_evidence": {"type": "bool", "description": "repair.yml, takeover.yml: accept the assignment that follows from the disks."},
+    "horaedb_assignment_file": {"type": "path", "description": "repair.yml, takeover.yml: JSON file with the host of each shard, if there is no record."},
     "horaedb_shard_moves": {"type": "str", "description": "rebalance.yml and remove_node.yml: shards with their new data nodes, such as `3:db4,5:db1`."},
     "horaedb_transfer_limit": {"type": "int", "description": "rebalance.yml and remove_node.yml: MiB per second for the copy, 50 by default."},
     "horaedb_transfer_port": {"type": "int", "description": "The port on which a data node offers a shard's files during its move, 8873 by default."},

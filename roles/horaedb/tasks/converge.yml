@@ -16,9 +16,7 @@
     environment: "{{ horaedb_environment }}"
     unit: "{{ __horaedb_parts.unit | horaedb.cluster.service_unit }}"
     files: "{{ __horaedb_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaedb | default([]) }}"
-    links:
-      - path: "{{ horaedb_config_dir | normpath }}/horaedb.toml"
-        target: "@current@/horaedb.toml"
+    links: "{{ [] if __horaedb_beside_former else [{'path': horaedb_config_dir | normpath ~ '/horaedb.toml', 'target': '@current@/horaedb.toml'}] }}"
     ports: "{{ lookup('horaedb.cluster.run', 'node').ports.values() | list }}"
     paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') + [horaedb_log_dir | normpath] }}"
     start_after: {kind: leader, topology: &topology "{{ lookup('horaedb.cluster.run', 'topology') }}"}
@@ -57,7 +55,7 @@
         user: "{{ horaedb_user }}"
         group: "{{ horaedb_user }}"
         command: "{{ '@dir@/horaedb-server' if horaedb_install_method == 'binary' else horaedb_image_binary }} --config @dir@/horaedb.toml"
-        writable: &data_dirs "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
+        writable: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
         directory: "{{ '@dir@' if horaedb_users else '' }}"
         log: *log
         stop_timeout: "{{ horaedb_stop_timeout | int }}"
@@ -71,5 +69,5 @@
       files:
         name: horaedb
         user: "{{ horaedb_user }}"
-        data_dirs: *data_dirs
+        data_dirs: "{{ [] if __horaedb_beside_former else lookup('horaedb.cluster.run', 'data_dirs') }}"
         log_dir: "{{ horaedb_log_dir | normpath }}"

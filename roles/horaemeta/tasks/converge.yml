@@ -20,9 +20,7 @@
     environment: "{{ horaemeta_environment }}"
     unit: "{{ __horaemeta_parts.unit | horaedb.cluster.service_unit }}"
     files: "{{ __horaemeta_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaemeta | default([]) }}"
-    links:
-      - path: "{{ horaemeta_config_dir | normpath }}/horaemeta.toml"
-        target: "@current@/horaemeta.toml"
+    links: "{{ [] if __horaemeta_beside_former else [{'path': horaemeta_config_dir | normpath ~ '/horaemeta.toml', 'target': '@current@/horaemeta.toml'}] }}"
     ports: "{{ lookup('horaedb.cluster.run', 'member').ports.values() | list }}"
     paths: ["{{ horaemeta_data_dir | normpath }}", "{{ horaemeta_log_dir | normpath }}"]
     ready: "{{ __horaemeta_parts.ready[__horaemeta_ready | default('leader')] }}"
@@ -61,7 +59,7 @@
       files:
         name: horaemeta
         user: "{{ horaemeta_user }}"
-        data_dirs: ["{{ horaemeta_data_dir | normpath }}"]
+        data_dirs: "{{ [] if __horaemeta_beside_former else [horaemeta_data_dir | normpath] }}"
         log_dir: "{{ horaemeta_log_dir | normpath }}"
       # A play that waits for the leader later selects `port` or `process`.
       ready:

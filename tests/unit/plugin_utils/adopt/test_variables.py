@@ -109,7 +109,7 @@ def test_a_data_node_setup_becomes_variables_with_secrets_in_a_vault() -> None:
             "region": "r",
             "key_id": "{{ vault_horaedb_analytic_storage_object_store_key_id }}",
             "key_secret": "{{ vault_horaedb_analytic_storage_object_store_key_secret }}",
-            "endpoint": "https://********@s3.example.com",
+            "endpoint": "{{ vault_horaedb_analytic_storage_object_store_endpoint }}",
             "bucket": "b",
             "prefix": "p",
         },

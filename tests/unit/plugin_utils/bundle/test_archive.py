@@ -135,7 +135,7 @@ def test_the_bundled_collection_omits_stray_files_and_can_be_rebundled(tmp_path:
     with tarfile.open(tmp_path / "built.tar.gz") as archive:
         names = archive.getnames()
         archive.extractall(tmp_path / "installed")
-    assert "playbooks/site.yml" in names and not [name for name in names if "mine" in name or "vault" in name or "__pycache__" in name]
+    assert "playbooks/site.yml" in names and not [name for name in names if "/mine" in name or "vault" in name or "__pycache__" in name]
     (tmp_path / "installed" / "left-behind").write_text("canary")
     rebuilt = parts.collection(tmp_path / "installed", tmp_path / "two")
     assert (rebuilt.name, rebuilt.content) == (built.name, built.content)

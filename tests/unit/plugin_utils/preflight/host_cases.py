@@ -36,6 +36,7 @@ CASES = [
     HostCase("Python 2", {"python": (2, 7)}, {"host.python": {"db1"}}, ["2.7", "3.8"]),
     HostCase("no systemd", {"systemd": 0}, {"host.systemd": {"db1"}}, ["missing", "247"]),
     HostCase("an old systemd", {"systemd": 241}, {"host.systemd": {"db1"}}, ["241", "247"]),
+    HostCase("interrupted takeover", {"has_unfinished_takeover": True}, {"host.takeover": {"db1"}}, ["horaedb.cluster.takeover"]),
     HostCase("no haproxy", {"packages": {"haproxy": "Unable to locate package haproxy"}}, {"host.packages": {"db1"}}, ["haproxy"]),
     HostCase("no docker.io", {"packages": {"docker.io": "No matching Packages to list"}}, {"host.packages": {"db1"}}, ["docker-ce", "podman"]),
     HostCase(

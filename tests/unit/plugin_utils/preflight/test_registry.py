@@ -55,7 +55,8 @@ def test_every_rule_has_a_test() -> None:
 def test_host_model_and_live_rules_each_have_a_dedicated_case() -> None:
     """A rule must be the first finding of a case that checks its message, not just a side effect of another mistake."""
     host_rule_ids = {
-        rule.id for rule in (host_rules.not_root, host_rules.old_python, host_rules.old_systemd, host_rules.uninstallable_packages)
+        rule.id
+        for rule in (host_rules.not_root, host_rules.old_python, host_rules.old_systemd, host_rules.uninstallable_packages, host_rules.unfinished_takeover)
     }
     value_rule_ids = {rule.id for rule in registry.rules_of(registry.cluster_model)}
     rows = [*static_cases.CASES, *live_cases.CASES, *host_cases.CASES]

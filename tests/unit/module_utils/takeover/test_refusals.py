@@ -1,0 +1,91 @@
+"""A daemon is refused if its stop would lose data, or if something would start it again."""
+
+import os
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import examine_former
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import processes, starters
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.former_daemon import FormerDaemon
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.processes import Container, Process, TakeoverRefused
+
+PID = 4000000
+STATUS = "Name: %s\nState: S\nPPid: %d\nUid: 0\nGid: 0\nNSpid: %s\n"
+
+
+class Host:
+    """Has no container engine. properties: the properties of every unit."""
+
+    def __init__(self, **properties):
+        self._properties = properties
+
+    def run(self, command, _limit=0):
+        values = [self._properties.get(word.partition("--property=")[2], "") for word in command]
+        return SimpleNamespace(rc=0, out="".join(values), output="")
+
+
+@pytest.fixture
+def process(monkeypatch, tmp_path):
+    """Return a function that makes the daemon's process."""
+
+    def make(parent="", cgroup="/system.slice/ssh.service", pids="7"):
+        files = {
+            "/proc/%d/status" % PID: STATUS % ("horaedb-server", PID + 1 if parent else 1, pids),
+            "/proc/%d/status" % (PID + 1): STATUS % (parent, 1, "6"),
+            "/proc/%d/cgroup" % PID: "0::" + cgroup,
+        }
+        monkeypatch.setattr(processes, "read_text", lambda path: files.get(path, ""))
+        return Process(PID)
+
+    monkeypatch.setattr(starters, "UNITS", str(tmp_path))
+    monkeypatch.setattr(starters, "BOOT_FILES", ())
+    return make
+
+
+def test_the_unit_of_the_login_is_not_disabled(process):
+    assert FormerDaemon.examine(Host(ExecStart="/usr/sbin/sshd"), "horaedb", process("bash"), None).describe_starters() == []
+
+
+@pytest.mark.parametrize(
+    ("origin", "properties", "starter"),
+    [
+        ({"parent": "supervisord"}, {}, "supervisord"),
+        ({"cgroup": "/user.slice/user@1000.service/app.slice/db.service"}, {}, "db.service"),
+        ({"cgroup": "/system.slice/quadlet.service"}, {"ExecStart": "horaedb-server", "UnitFileState": "generated"}, "quadlet.service"),
+    ],
+)
+def test_a_starter_that_cannot_be_disabled(process, origin, properties, starter):
+    with pytest.raises(TakeoverRefused, match="is started by " + starter):
+        FormerDaemon.examine(Host(**properties), "horaedb", process(**origin), None)
+
+
+def test_one_unit_for_both_daemons(process, monkeypatch):
+    daemon = process(cgroup="/system.slice/both.service")
+    monkeypatch.setattr(processes, "running", lambda _program: [daemon])
+    with pytest.raises(TakeoverRefused, match="both.service runs both daemons"):
+        FormerDaemon.examine(Host(ExecStart="horaedb-server", ActiveState="active"), "horaedb", daemon, None)
+
+
+def test_a_container_of_an_unknown_engine(process):
+    with pytest.raises(TakeoverRefused, match="neither docker nor podman"):
+        processes.container_of(Host(), process(pids="7 1"))
+
+
+def test_a_layer_without_the_data(tmp_path):
+    (tmp_path / "1.sst").touch()
+    container = Container("docker", {"Name": "/db", "GraphDriver": {"Data": {"UpperDir": str(tmp_path / "layer")}}})
+    with pytest.raises(TakeoverRefused, match="can't be read from the host"):
+        container.own_path(Host(), Process(os.getpid()), str(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("mount_type", "is_removed", "words"),
+    [("volume", True, "may be removed when it stops"), ("bind", True, "doesn't exist"), ("volume", False, "doesn't exist")],
+)
+def test_data_that_is_removed_or_missing(process, monkeypatch, tmp_path, mount_type, is_removed, words):
+    mounts = [{"Type": mount_type, "Destination": "/data", "Source": str(tmp_path / "missing")}]
+    container, daemon = Container("docker", {"Id": "1", "Name": "/db", "HostConfig": {"AutoRemove": is_removed}, "Mounts": mounts}), process()
+    monkeypatch.setattr(processes, "running", lambda program: [daemon] * (program == "horaedb-server"))
+    monkeypatch.setattr(processes, "container_of", lambda *_arguments: container)
+    with pytest.raises(TakeoverRefused, match=words):
+        examine_former.examine_former(SimpleNamespace(machine=Host()), "horaedb", {"analytic.wal.data_dir": "/data"})
