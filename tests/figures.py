@@ -18,14 +18,7 @@ from typing import Any
 KINDS = {"real": "the real daemons", "simulators": "the simulators"}
 BEGIN = "<!-- figures of %s: begin, written by tests/figures.py -->"
 END = "<!-- figures of %s: end -->"
-HEAD = (
-    "what was done",
-    "took",
-    "longest outage of a node's tables",
-    "moves of the leadership (failed reads of one table at each)",
-    "failed of all reads",
-    "rows acknowledged, refused, lost",
-)
+HEAD = ("operation", "duration", "longest outage", "rows lost")
 
 Record = Mapping[str, Any]
 
@@ -48,23 +41,9 @@ def table(records: Sequence[Record]) -> str:
 
 
 def _row(record: Record) -> tuple[str, ...]:
-    outages = {host: max(durations) for host, durations in record["outages"].items() if durations}
-    away = ", ".join("%s %.1f s" % (host, seconds) for host, seconds in sorted(outages.items())) or "none"
-    failed = [move["failed"] for move in record["moves"]]
-    moves = "%d (%s)" % (len(failed), ", ".join(map(str, failed))) if failed else "none"
-    reads = "%d of %d" % (record["failed_reads"], record["reads"])
+    outage = max((seconds for durations in record["outages"].values() for seconds in durations), default=0)
     # A test only records a phase after it has found every acknowledged row.
-    rows = "%d, %d, 0" % (record["rows"], record["unacknowledged"])
-    return (record["name"], "%.0f s" % record["seconds"], away, moves, reads, rows)
-
-
-def preamble(records: Sequence[Record]) -> str:
-    [daemons] = {KINDS[record["daemons"]] for record in records}
-    cores = ", ".join(sorted({str(record["cores"]) for record in records}))
-    return (
-        "Measured with %s on one machine with %s cores. One table of each data node was read 5 times a second through another node, and 20 rows "
-        "a second were written to six tables." % (daemons, cores)
-    )
+    return (record["name"], "%.0f s" % record["seconds"], "%.1f s" % outage, "0")
 
 
 def put(text: str, first: str, last: str, content: str) -> str:
@@ -86,7 +65,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         text = options.file.read_text(encoding="utf-8")
         for kind in KINDS:
             if of_this_kind := [record for record in records if record["daemons"] == kind]:
-                text = put(text, BEGIN % KINDS[kind], END % KINDS[kind], preamble(of_this_kind) + "\n\n" + table(of_this_kind))
+                text = put(text, BEGIN % KINDS[kind], END % KINDS[kind], table(of_this_kind))
     except NoFigures as error:
         print("figures: %s: %s" % (options.file, error), file=sys.stderr)
         return 1
