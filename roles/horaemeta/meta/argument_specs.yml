@@ -87,7 +87,7 @@ argument_specs:
         choices: [static, dynamic]
         default: static
         description:
-          - With V(static), every shard stays on its first data node, and data nodes can't be added or removed.
+          - With V(static), a shard stays on its data node until C(rebalance.yml) or C(remove_node.yml) moves it.
           - With V(dynamic), shards move between data nodes. This requires remote storage in both C(horaedb_object_store) and C(horaedb_wal).
       horaemeta_storage_root_path:
         type: str
