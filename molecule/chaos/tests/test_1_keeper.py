@@ -9,9 +9,10 @@ from collections.abc import Callable, Iterable
 
 import pytest
 
+from lab.reports import ONLY_SIMULATORS
 from tests.support.cluster import Cluster, pass_time, until
 from tests.support.keys import Keys
-from tests.support.load import Load
+from tests.support.load import Load, daemons_of
 from tests.support.machines import KEEPER, Machines
 from tests.support.operator import Operator
 from tests.support.traffic import Refused
@@ -154,6 +155,8 @@ def test_a_disconnected_leader_drops_no_shards(
 
 def test_without_keepers_a_disconnected_leader_drops_shards(operator: Operator, cluster: Cluster, keys: Keys, load: Load, machines: Machines, away: float) -> None:
     """Control case: if the shards survived without the keepers, the test above would prove nothing."""
+    if daemons_of(cluster) == "real":
+        pytest.skip(ONLY_SIMULATORS + ": the real leader only sometimes continues after its etcd has lost the leadership")
     view = cluster.assert_whole(30)
     until(keys.missing_heartbeats, 20)
     with load.phase("network outage of the leader, for %g s without keepers, then `repair.yml`" % away), machines.stopped(KEEPER, *cluster.members):
