@@ -10,6 +10,7 @@ IMPOSTOR = "cp /bin/sleep /data/horaedb-server && systemd-run --unit=impostor /d
 
 def test_mistakes_on_one_host(by_hand, cluster, machines, tmp_path_factory):
     site, host = by_hand(on_one_host(cluster, "meta1")).start("shell"), machines.on("meta1")
+    assert "run horaedb.cluster.takeover" in site.run("site", variables=programs.variables(programs.given())).output
     host.check_output(IMPOSTOR)
     site.assert_refused("2 processes horaedb-server run")
     host.check_output("systemctl stop impostor")

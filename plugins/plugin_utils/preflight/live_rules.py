@@ -198,10 +198,14 @@ def member_empty(topology: Topology, observed: Observation, states: States) -> F
     started = {url for etcd_member in _etcd_members(observed) if etcd_member.started for url in etcd_member.peer_urls}
     for member in _empty_members(topology, states):
         if started & {member.peer_url, running_rules.peer_url(states, member)}:
+            remedy = "Restore its disk. If the data is lost, replace the member: horaedb.cluster.replace_member -e horaemeta_replace=%s." % member.host
+            answers = any(status.host == member.host and status.voting for status in observed.members)
+            if answers and not running_rules.runs_with(states, member.host, "horaemeta"):
+                remedy = "If it was started by hand, run horaedb.cluster.takeover. Otherwise: " + remedy
             yield (
                 (member.host,),
                 "%s is empty, but the cluster already has this member, so etcd refuses to start it." % (member.data_dir + "/etcd"),
-                "Restore its disk. If the data is lost, replace the member: horaedb.cluster.replace_member -e horaemeta_replace=%s." % member.host,
+                remedy,
             )
 
 

@@ -385,7 +385,8 @@ def foreign_places(topology: Topology, states: Mapping[str, HostState]) -> Fault
             yield (
                 (claim.host,),
                 "the %s directory %s isn't empty, and belongs to %s." % (claim.kind, claim.path, owner if not owner.isdigit() else "the user id " + owner),
-                "Set %s to a directory of its own. If these are its own files, for example on a reinstalled host: useradd --system %s; chown -R %s: %s"
+                "Set %s to a directory of its own. If a daemon that was started by hand uses it, run horaedb.cluster.takeover. "
+                "If these are its own files, for example on a reinstalled host: useradd --system %s; chown -R %s: %s"
                 % (claim.variable, user, user, claim.path),
             )
 
