@@ -43,7 +43,7 @@
         - name: Select the host that records the node count
           ansible.builtin.add_host: {name: "{{ ansible_play_hosts_all[0] }}", groups: horaedb_to_count}
           changed_when: false
-          when: __takeover.order | length > 0 and not ansible_check_mode and preflight_result.topology.topology_type == 'static'
+          when: __takeover.order | length > 0 and not ansible_check_mode
       rescue: &release_lock
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}
@@ -132,10 +132,6 @@
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
-  when: *is_taken_over
-
-- name: Find data nodes that gave shards away
-  ansible.builtin.import_playbook: steps/settle_shards.yml
   when: *is_taken_over
 
 - name: Restart changed daemons, one host at a time

@@ -91,7 +91,7 @@ class ByHand:
         (self.folder / "hosts.yml").write_text(json.dumps(content))
 
     def start(self, style, storage=None):
-        """storage: S3 and Kafka, for dynamic topology."""
+        """storage: S3 and Kafka instead of local directories."""
         self._style, self._storage = style, storage
         self._image = container_image.archive(self.folder.parent / (self.folder.name + "-image"), programs.given()) if style == "container" else ""
         self.on_all(self._prepare, self.hosts)
@@ -137,8 +137,8 @@ class ByHand:
         }
         config = "/etc/%s/%s.toml" % (daemon, daemon)
         on.check_output("printf %%s %s >%s", (MEMBER if daemon == "horaemeta" else NODE) % values, config)
-        topology = "TOPOLOGY_TYPE=dynamic" if self._storage else "DEFAULT_CLUSTER_NODE_COUNT=%d" % len(self.cluster.nodes)
-        environment = topology if daemon == "horaemeta" else "HORAEDB_SERVER_ADDR=" + values["address"]
+        count = "DEFAULT_CLUSTER_NODE_COUNT=%d" % len(self.cluster.nodes)
+        environment = count if daemon == "horaemeta" else "HORAEDB_SERVER_ADDR=" + values["address"]
         command = "%s/%s-server --config %s" % ("/usr/bin" if self._image else "/usr/local/bin", daemon, config)
         if self._style == "unit":
             # The members' units have the name that the collection uses.

@@ -21,6 +21,20 @@ def take_over_under_load(site):
     return run
 
 
+def test_remote_storage_with_secrets(by_hand, cluster, storage):
+    site = by_hand(on_one_host(cluster, "meta1")).start("unit", storage)
+    names = {"vault_horaedb_analytic_storage_object_store_" + key: storage.store[key] for key in ("key_id", "key_secret")}
+    run = site.run("takeover", "-vv", "--diff")
+    assert run.rc == 2 and "Define %s in a vault" % ", ".join(names) in run.output and storage.secret not in run.output
+    assert not any(storage.secret in path.read_text() for path in site.folder.glob("*_vars/*/takeover.yml"))
+    site.write_inventory(**names)
+    site.plan()
+    with site.under_load():
+        assert storage.secret not in site.done("takeover", "-vv", "--diff").output
+    site.assert_managed()
+    assert site.done("site").changed == 0
+
+
 def test_one_host_from_a_shell(by_hand, cluster):
     site = by_hand(on_one_host(cluster, "meta1")).start("shell")
     site.output("meta1", "mkdir -p /etc/cron.d; echo '@reboot root /usr/local/bin/horaedb-server' >/etc/cron.d/horae")
@@ -70,20 +84,6 @@ def test_containers_with_their_data_inside(by_hand):
     assert "it belongs to the container" in site.plan().output
     take_over_under_load(site)
     assert {site.output(host, "podman ps --all --format {{.Names}}:{{.Exited}}").strip() for host in site.cluster.nodes} == {"horaedb-before-takeover:true"}
-
-
-def test_dynamic_topology_with_secrets(by_hand, storage):
-    site = by_hand().start("unit", storage)
-    names = {"vault_horaedb_analytic_storage_object_store_" + key: storage.store[key] for key in ("key_id", "key_secret")}
-    run = site.run("takeover", "-vv", "--diff")
-    assert run.rc == 2 and "Define %s in a vault" % ", ".join(names) in run.output and storage.secret not in run.output
-    assert not any(storage.secret in path.read_text() for path in site.folder.glob("*_vars/*/takeover.yml"))
-    site.write_inventory(**names)
-    site.plan()
-    with site.under_load():
-        assert storage.secret not in site.done("takeover", "-vv", "--diff").output
-    site.assert_managed()
-    assert site.done("site").changed == 0
 
 
 def _silence(cluster, host):

@@ -36,14 +36,19 @@ PROTECTION_TIMEOUT = 8.0
 
 
 def check_takeover(context: Context, disks: Mapping[str, Sequence[int]], from_evidence: bool, assignment: Mapping[str, Sequence[int]]) -> None:
-    """Refuse a cluster with a daemon that doesn't answer, or with a shard map that can't be repaired. Only reads."""
+    """Refuse dynamic topology, a daemon that doesn't answer, and a shard map that can't be repaired. Only reads."""
     topology = context.topology
+    # With upstream's lease, even a short stop can move shards between running data nodes (health/moved_shards.py).
+    if not topology.static:
+        raise TakeoverRefused(
+            "horaemeta_topology_type is dynamic, so shards could move during the takeover, and HoraeDB could lose rows. "
+            "Deploy a cluster on other hosts and copy the rows (docs/migration.md)"
+        )
     cluster = Repair(topology).plan()[0]
     problems = [*checks.member_problems(topology, cluster), *checks.node_problems(topology, cluster, None)]
     if problems:
         raise TakeoverRefused("%s. A takeover needs every daemon at the address and the ports in the inventory" % "; ".join(map(str, problems)))
-    if topology.static:
-        static.stored_maps(topology, cluster, REQUEST_TIMEOUT).latest()  # HoraeMeta reports no version, so its format is checked
+    static.stored_maps(topology, cluster, REQUEST_TIMEOUT).latest()  # HoraeMeta reports no version, so its format is checked
     context.check_mode = True
     plan_repair(context, assignment, disks, from_evidence)
 
@@ -65,7 +70,7 @@ def take_over_member(context: Context, directories: Directories, duration: int, 
     def protect_shards() -> None:
         # A new leader only forgets data nodes that have sent a heartbeat to it. Only a managed member can be ended if it hangs.
         move = transfer.Move(topology, lambda host, first: host != first and (host in managed or not set(managed) - {first}))
-        if is_contacted and topology.static and len(topology.members) > 2:
+        if is_contacted and len(topology.members) > 2:
             wait(move.poll, PROTECTION_TIMEOUT, INTERVAL)
 
     with _switching(context, context.horaemeta, context.member.user, directories, protect_shards):
@@ -87,9 +92,7 @@ def take_over_data_node(context: Context, directories: Directories, duration: in
         context.horaedb.start()
         # A single member can't hand over its leadership, so it may have forgotten the shards.
         context.messages += Repair(topology).restore().lines()
-        # In dynamic topology, the protection lists the data nodes that had its shards in the meantime. The playbook restarts them.
-        serving = restart.NodeShardsWait(topology, context.host, shards, restart.RestartProtection(topology, context.host))
-        waited = wait(serving.poll, context.horaedb.limits["ready_timeout"], INTERVAL)
+        waited = wait(restart.NodeShardsWait(topology, context.host, shards).poll, context.horaedb.limits["ready_timeout"], INTERVAL)
         if waited.missing:
             raise ProcedureFailed("the new HoraeDB doesn't serve its shards after %.0f s: %s." % (waited.elapsed, waited.missing))
 

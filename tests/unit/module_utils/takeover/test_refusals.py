@@ -4,7 +4,7 @@ import os
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import examine_former
+from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import examine_former, take_over
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import processes, starters
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.former_daemon import FormerDaemon
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.processes import Container, Process, TakeoverRefused
@@ -64,6 +64,11 @@ def test_one_unit_for_both_daemons(process, monkeypatch):
     monkeypatch.setattr(processes, "running", lambda _program: [daemon])
     with pytest.raises(TakeoverRefused, match="both.service runs both daemons"):
         FormerDaemon.examine(Host(ExecStart="horaedb-server", ActiveState="active"), "horaedb", daemon, None)
+
+
+def test_dynamic_topology():
+    with pytest.raises(TakeoverRefused, match="horaemeta_topology_type is dynamic"):
+        take_over.check_takeover(SimpleNamespace(topology=SimpleNamespace(static=False)), {}, False, {})
 
 
 def test_a_container_of_an_unknown_engine(process):
