@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import gc
+import importlib
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -31,6 +33,17 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     run_rules,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
+
+# Files that later tasks import, directly or through a lookup or filter.
+LATER_IMPORTS = (
+    *("module_utils.recovery.member_data", "plugin_utils.operation.access_state", "plugin_utils.render.systemd_unit"),
+    *("plugin_utils.preflight." + name for name in ("argument_specs", "artifact_rules", "access_rules", "assignment_rules", "hook_rules", "inventory_rules")),
+)
+# Ansible loads an action in its main process, before it forks a worker for each task and host. Otherwise each worker would compile these files for itself.
+for name in LATER_IMPORTS:
+    importlib.import_module("ansible_collections.horaedb.cluster.plugins." + name)
+# The garbage collectors of the workers would read, and thereby copy, all pages of the main process.
+gc.freeze()
 
 
 def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool, access: Access) -> list[tuple[str, str]]:
