@@ -118,31 +118,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options as api_options
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of, wrong_option
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import hung_member, transfer
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung_member import HungMember
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung_member import HungMember, SystemdUnit
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.transfer import TransferRefused
-
-UNIT = "horaemeta.service"
-
-
-class SystemdUnit:
-    """The systemd unit of the member. Its SIGKILL and start also replace the processes of a container."""
-
-    def __init__(self, module: AnsibleModule) -> None:
-        self._module = module
-
-    def invocation(self) -> str:
-        return str(self._systemctl("show", "--property=InvocationID", "--value")).strip()
-
-    def kill(self) -> None:
-        self._systemctl("kill", "--signal=SIGKILL")
-        # systemd restarts the unit by itself, unless it was stopped.
-        self._systemctl("start", "--no-block")
-
-    def _systemctl(self, verb: str, *options: str) -> str:
-        code, out, err = self._module.run_command(["systemctl", verb, *options, UNIT])
-        if code:
-            raise TransferRefused("`systemctl %s %s` failed with exit status %d: %s" % (verb, UNIT, code, err.strip() or out.strip()))
-        return str(out)
 
 
 def end_hung_member(module: AnsibleModule, hung: HungMember) -> dict:
@@ -171,7 +148,7 @@ def main() -> None:
     try:
         topology = api_options.topology_of(params)
         if params["state"] == "cured":
-            module.exit_json(**end_hung_member(module, HungMember(topology, params["host"], SystemdUnit(module), params["request_timeout"])))
+            module.exit_json(**end_hung_member(module, HungMember(topology, params["host"], SystemdUnit(module.run_command), params["request_timeout"])))
         request = transfer.TransferRequest(topology, params["state"], params["host"], params["request_timeout"])
         move = request.predict() if module.check_mode else request.execute(params["timeout"] or transfer.TIMEOUT)
     except ValueError as error:

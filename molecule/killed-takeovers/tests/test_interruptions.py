@@ -1,5 +1,8 @@
 """A takeover that is killed or fails loses no row, and the same command completes it."""
 
+import pytest
+
+from lab.reports import ONLY_SIMULATORS
 from tests.support import programs
 from tests.support.by_hand import on_one_host
 from tests.support.cluster import until
@@ -29,6 +32,16 @@ def test_the_module_and_its_controller_are_killed_at_each_step(by_hand, cluster,
         site.done("takeover")
     site.assert_managed()
     assert site.done("site").changed == 0
+
+
+def test_a_new_single_member_that_hangs_is_ended(by_hand, cluster, machines):
+    if not programs.is_simulator(programs.given()[programs.META]):
+        pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
+    site = by_hand(on_one_host(cluster, "meta1")).start("unit")
+    site.plan()
+    machines.on("meta1").check_output("install -d -o horae /data/horaemeta0/simulator && printf next >/data/horaemeta0/simulator/hang")
+    assert "HoraeMeta on meta1 was killed" in site.done("takeover").output
+    site.assert_managed()
 
 
 def test_a_new_daemon_that_fails_is_replaced_by_the_former_one(by_hand, cluster, tmp_path_factory):

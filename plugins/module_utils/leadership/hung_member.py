@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import time
 from dataclasses import dataclass, field
-from typing import List, Optional, Protocol, Tuple
+from typing import Callable, List, Optional, Protocol, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import through_any
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed
@@ -35,6 +35,8 @@ INTERVAL = 0.3
 # Seconds that a process may need to end after SIGKILL, on a machine with a slow disk.
 ENDING = 10.0
 
+UNIT = "horaemeta.service"
+
 
 class MemberUnit(Protocol):
     """The member's unit on this host."""
@@ -44,6 +46,28 @@ class MemberUnit(Protocol):
 
     def kill(self) -> None:
         """Kill all processes of the unit, and let systemd start it again."""
+
+
+class SystemdUnit:
+    """The systemd unit of the member. Its SIGKILL and start also replace the processes of a container."""
+
+    def __init__(self, run: Callable[[List[str]], Tuple[int, str, str]]) -> None:
+        """run: runs a command, and returns its exit status, output and error output."""
+        self._run = run
+
+    def invocation(self) -> str:
+        return self._systemctl("show", "--property=InvocationID", "--value").strip()
+
+    def kill(self) -> None:
+        self._systemctl("kill", "--signal=SIGKILL")
+        # systemd restarts the unit by itself, unless it was stopped.
+        self._systemctl("start", "--no-block")
+
+    def _systemctl(self, verb: str, *options: str) -> str:
+        code, out, err = self._run(["systemctl", verb, *options, UNIT])
+        if code:
+            raise TransferRefused("`systemctl %s %s` failed with exit status %d: %s" % (verb, UNIT, code, err.strip() or out.strip()))
+        return out
 
 
 @dataclass

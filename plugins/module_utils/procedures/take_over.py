@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+from dataclasses import astuple
 from typing import Callable, Iterator, Mapping, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
@@ -19,6 +20,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Fail
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import shards_by_host
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import restart, shard_locks, transfer
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung_member import HungMember, SystemdUnit
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, Daemon, ProcedureFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.move_data import Directories, copy_the_rest, copy_while_running
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.repair_shards import plan_repair
@@ -74,8 +76,20 @@ def take_over_member(context: Context, directories: Directories, duration: int, 
             wait(move.poll, PROTECTION_TIMEOUT, INTERVAL)
 
     with _switching(context, context.horaemeta, context.member.user, directories, protect_shards):
-        context.horaemeta.start()
+        if len(topology.members) > 1:
+            context.horaemeta.start()
+        else:
+            _start_single_member(context)
     _restore_and_wait(context)
+
+
+def _start_single_member(context: Context) -> None:
+    """Start the member, and end it if it hangs. No keeper runs yet, and no other member can take the leadership."""
+    member = context.member
+    context.horaemeta.start(ready={"kind": "tcp", "host": member.address, "port": member.client_port})
+    hung = HungMember(context.topology, context.host, SystemdUnit(lambda command: astuple(context.machine.run(command))))
+    hung.end(context.horaemeta.limits["ready_timeout"])
+    context.messages += hung.steps
 
 
 def take_over_data_node(context: Context, directories: Directories, duration: int) -> None:

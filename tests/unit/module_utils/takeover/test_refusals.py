@@ -2,6 +2,7 @@
 
 import os
 from types import SimpleNamespace
+from unittest.mock import MagicMock
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import examine_former, take_over
@@ -69,6 +70,29 @@ def test_one_unit_for_both_daemons(process, monkeypatch):
 def test_dynamic_topology():
     with pytest.raises(TakeoverRefused, match="horaemeta_topology_type is dynamic"):
         take_over.check_takeover(SimpleNamespace(topology=SimpleNamespace(static=False)), {}, False, {})
+
+
+def test_a_daemon_that_does_not_answer(monkeypatch):
+    monkeypatch.setattr(take_over, "Repair", MagicMock())
+    monkeypatch.setattr(take_over.checks, "member_problems", lambda *_arguments: [])
+    monkeypatch.setattr(take_over.checks, "node_problems", lambda *_arguments: ["db1 doesn't answer"])
+    with pytest.raises(TakeoverRefused, match="db1 doesn't answer. A takeover needs every daemon"):
+        take_over.check_takeover(MagicMock(), {}, False, {})
+
+
+def test_a_former_daemon_that_is_started_again(monkeypatch, tmp_path):
+    context, record = MagicMock(), MagicMock(is_switching=False)
+    monkeypatch.setattr(take_over.places, "LOCK", str(tmp_path / "lock"))
+    monkeypatch.setattr(take_over.Record, "load", lambda *_arguments: record)
+    monkeypatch.setattr(processes, "running", lambda _program: [Process])
+    for name in ("Repair", "copy_the_rest", "move_leadership_away"):
+        monkeypatch.setattr(take_over, name, MagicMock())
+    monkeypatch.setattr(take_over, "is_managed", lambda *_arguments: False)
+    context.topology.members = ["meta1", "meta2"]
+    with pytest.raises(take_over.ProcedureFailed, match="an unknown program has started"):
+        take_over.take_over_member(context, [], 60, False, [])
+    context.horaemeta.start.assert_not_called()
+    record.undo_switch.assert_called_once()
 
 
 def test_a_container_of_an_unknown_engine(process):
