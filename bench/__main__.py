@@ -13,7 +13,7 @@ from itertools import chain
 from pathlib import Path
 
 from bench import report
-from bench.contenders import Ansible, Contender, Floor, Prometheus, Pyinfra, Replay, Site
+from bench.contenders import Ansible, Contender, Floor, Prometheus, Pyinfra, Replay, Site, SiteWithFirewall
 from bench.field import FOLDER, Field
 from bench.report import Record
 from lab import binaries, environment, venvs
@@ -59,7 +59,7 @@ def compare(size: int, tools: Path) -> Iterator[Record]:
     site = Site(field)
     yield from executions(field, site)
     replay = Replay(field)
-    contenders: list[Contender] = [Floor(field, replay), Pyinfra(field, replay, tools), site]
+    contenders: list[Contender] = [Floor(field, replay), Pyinfra(field, replay, tools), SiteWithFirewall(field), site]
     for _round in range(ROUNDS):
         for contender in contenders:
             # The second run without changes uses open connections.

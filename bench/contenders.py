@@ -78,6 +78,15 @@ class Site(Ansible):
         super().__init__(field, "site.yml")
 
 
+class SiteWithFirewall(Ansible):
+    """The same with the firewall of the sample inventories."""
+
+    name = "site.yml with a firewall"
+
+    def __init__(self, field: Field) -> None:
+        super().__init__(field, "site.yml", "--extra-vars", "horaedb_cluster_firewall=true")
+
+
 class Prometheus(Ansible):
     """The best-known Ansible role for similar work. It installs one idle daemon on each host, and neither waits for it nor tests it."""
 

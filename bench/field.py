@@ -26,6 +26,7 @@ systemctl stop --no-block 'horae*' node_exporter
 systemctl kill --signal=KILL 'horae*' node_exporter
 systemctl disable --now $(cd etc/systemd/system && ls -d horae*.service horae*.path node_exporter.service)
 rm -rf {INSTALLED} {OTHERS} etc/systemd/system/*/horae* var/lib/horae* var/log/horae* run/horae*
+nft delete table inet horaedb_cluster
 systemctl daemon-reload
 systemctl reset-failed
 for user in {USERS}; do userdel $user; done
