@@ -17,8 +17,6 @@ BEGIN, END = "<!-- measured: begin, written by make bench -->", "<!-- measured: 
 SITE, FLOOR = "site.yml", "ssh scripts"
 WHAT = {"first": "bare hosts to a proven cluster", "again": "nothing to change"}
 PICTURE = "![Seconds of a run by the number of hosts](performance.svg)"
-# The number of hosts in the estimate beyond the capacity of one machine.
-MANY = 500
 
 # {"hosts", "who", "what", "seconds", "cpu", "moved"} of one run, or {"hosts", "who", "what", "executions"}.
 Record = Mapping[str, Any]
@@ -33,9 +31,8 @@ def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 
 def _ratio(records: Sequence[Record], hosts: int, run_kind: str, tool: str) -> str:
-    """Return how many times as long site.yml takes."""
-    ours, others = (statistics.median(_of(records, "seconds", hosts=hosts, what=run_kind, who=name)) for name in (SITE, tool))
-    return "-" if tool == SITE else "%.2f" % (ours / others)
+    seconds, floor = (statistics.median(_of(records, "seconds", hosts=hosts, what=run_kind, who=name)) for name in (tool, FLOOR))
+    return "%.2f" % (seconds / floor)
 
 
 def comparison(records: Sequence[Record], run_kind: str) -> str:
@@ -54,7 +51,7 @@ def comparison(records: Sequence[Record], run_kind: str) -> str:
                 "%d" % modules[0] if modules else "-",
             )
         )
-    head = (WHAT[run_kind], "min / median", "site.yml takes, times as long", "processor time of the controller", "moved", "module executions")
+    head = (WHAT[run_kind], "min / median", "ratio to the ssh scripts", "processor time of the controller", "traffic", "module executions")
     return _table(head, rows)
 
 
@@ -65,19 +62,7 @@ def growth(records: Sequence[Record]) -> str:
         durations = [min(_of(records, "seconds", hosts=size, what=run_kind, who=tool)) for size in sizes]
         per_host = (durations[-1] - durations[0]) / (sizes[-1] - sizes[0])
         rows.append(("%s, %s" % (tool, WHAT[run_kind]), *("%.1f s" % seconds for seconds in durations), "%.2f s" % per_host))
-    return _table(("", *("%d hosts" % size for size in sizes), "for each more"), rows)
-
-
-def model(records: Sequence[Record]) -> str:
-    """Estimate the controller's processor time for many hosts, if the controller does nothing else."""
-    sizes = sorted({record["hosts"] for record in records})
-    sentences = []
-    for run_kind in ("first", "again"):
-        least, most = (min(_of(records, "cpu", hosts=size, what=run_kind, who=SITE)) for size in (sizes[0], sizes[-1]))
-        per_host = (most - least) / (sizes[-1] - sizes[0])
-        total = least + per_host * (MANY - sizes[0])
-        sentences.append("%s: %.2f s for each host, %.0f s for %d hosts" % (WHAT[run_kind], per_host, total, MANY))
-    return "Processor time of the controller, by these figures: %s. Divide it by the controller's processors." % "; ".join(sentences)
+    return _table(("", *("%d hosts" % size for size in sizes), "each further host"), rows)
 
 
 def machine() -> str:
@@ -94,5 +79,5 @@ def machine() -> str:
 
 
 def write(records: Sequence[Record], path: Path) -> None:
-    parts = (machine(), comparison(records, "first"), comparison(records, "again"), growth(records), PICTURE, model(records))
+    parts = (machine(), comparison(records, "first"), comparison(records, "again"), growth(records), PICTURE)
     path.write_text(put(path.read_text(encoding="utf-8"), BEGIN, END, "\n\n".join(parts)), encoding="utf-8")

@@ -32,17 +32,11 @@ def cells(table: str, first: str) -> list[str]:
 def test_the_comparison_has_medians_of_the_smallest_cluster() -> None:
     """The ratio must not compare a best run with a median, or mix clusters of different sizes."""
     table = report.comparison(RECORDS, "first")
-    assert cells(table, SITE) == ["20.0 / 22.0 s", "-", "11.0 s", "1.50 MB", "31"]
-    assert cells(table, FLOOR) == ["10.0 / 11.0 s", "2.00", "5.5 s", "1.50 MB", "-"]
+    assert cells(table, SITE) == ["20.0 / 22.0 s", "2.00", "11.0 s", "1.50 MB", "31"]
+    assert cells(table, FLOOR) == ["10.0 / 11.0 s", "1.00", "5.5 s", "1.50 MB", "-"]
 
 
 def test_growth_is_the_time_per_additional_host() -> None:
     table = report.growth(RECORDS)
     assert cells(table, "site.yml, nothing to change") == ["4.0 s", "6.0 s", "0.20 s"]
     assert cells(table, "ssh scripts, bare hosts to a proven cluster")[-1] == "0.50 s"
-
-
-def test_the_model_extrapolates_the_measured_figures() -> None:
-    """The model must include the fixed cost of a run."""
-    # 10 more hosts cost (3 - 2) s, and 500 hosts are 494 more than the 6 measured.
-    assert "nothing to change: 0.10 s for each host, 51 s for 500 hosts" in report.model(RECORDS)
