@@ -32,6 +32,7 @@ def test_a_full_disk_stops_an_update_without_restarts(site: Site, hosts: Hosts, 
 
 def test_a_member_only_starts_with_its_own_data(site: Site, hosts: Hosts, cluster: Cluster) -> None:
     """etcd isn't started with an empty directory or with another member's data under the name of an existing member."""
+    cluster.move_leader("meta1")  # the stop of a leader causes an election, and a keeper restarts a new leader that hangs
     before = processes(hosts, "horaemeta", ("meta1", "meta2"))
     hosts["meta3"].check_output("systemctl stop horaemeta && mv /var/lib/horaemeta/etcd /var/lib/horaemeta/aside")
     try:
