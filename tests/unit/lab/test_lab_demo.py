@@ -11,6 +11,7 @@ import threading
 
 import pytest
 import yaml
+from yamllint.config import YamlLintConfig
 
 from lab import demo, environment
 from lab.console import LabError
@@ -23,6 +24,11 @@ def test_the_demo_prints_the_kind_of_daemons_and_a_query_command() -> None:
     assert words[-1] == "http://192.0.2.1:5440/sql"
     assert "content-type: application/json" in words
     assert words[words.index("-d") + 1] == '{"query": "SELECT \'it\'\'s\'"}'
+
+
+def test_the_linters_ignore_the_inventory_of_the_demo() -> None:
+    """Its lines are too long, so `make test` would fail after `make demo`. ansible-lint reads the same file."""
+    assert YamlLintConfig(file=str(demo.ROOT / ".yamllint")).is_file_ignored(str(demo.INVENTORY.relative_to(demo.ROOT)))
 
 
 def test_the_demo_has_the_images_and_the_firewall_of_the_sample_inventory() -> None:
