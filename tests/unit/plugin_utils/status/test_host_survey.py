@@ -21,7 +21,9 @@ def test_the_survey_command_works_locally_and_leaves_no_file(tmp_path: Path) -> 
     """The data directory doesn't exist yet, so the command has to measure the disk of its parent."""
     stdout = subprocess.run(["sh", "-c", command([str(tmp_path / "a b" / "data")], 1e9)], capture_output=True, text=True, check=True).stdout
     survey = parse(stdout.replace("\n", "\r\n"))
-    assert (survey.name, survey.machine) == (os.uname().nodename, Path("/etc/machine-id").read_text(encoding="ascii").strip())
+    # A system without systemd may have no machine id.
+    machine_id = Path("/etc/machine-id")
+    assert (survey.name, survey.machine) == (os.uname().nodename, machine_id.read_text(encoding="ascii").strip() if machine_id.exists() else "")
     assert survey.open_files == int(Path("/proc/sys/fs/nr_open").read_text(encoding="ascii"))
     assert {"rw", "ro"} & {*next(iter(survey.disks.values())).options.split(",")}
     assert survey.ahead > 1e8 and survey.memory_bytes > survey.available_bytes > 0
