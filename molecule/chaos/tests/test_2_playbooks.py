@@ -36,7 +36,9 @@ def test_a_rolling_restart_stops_when_another_daemon_fails(
     victims = (("meta2", "horaemeta"), ("db3", "horaedb"))
 
     def kill_victims() -> None:
-        until(lambda: None if restarted_hosts(before, running(), "horaedb") else "db1 has not stopped", 90)
+        # `running` would fail in the moment in which db1 has no process.
+        not_new = ("0", str(before["db1", "horaedb"].pid))
+        until(lambda: "db1 has not restarted" if machines.on("db1").check_output("systemctl show -P MainPID horaedb") in not_new else None, 90)
         for place in victims:
             machines.kill(*place)
 
