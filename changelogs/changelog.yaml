@@ -171,6 +171,7 @@ releases:
         an unchecked URL is unavailable.
       - playbooks - wait for the renewal of shard locks before a stop, so that HoraeDB
         doesn't panic at its next start.
+      - repair.yml - waits for a change of leader instead of refusing the repair.
       - restore.yml - new tables no longer get the IDs, and so the rows, of lost tables.
       - restore.yml, restore_data.yml, repair.yml - a table that only HoraeMeta lists
         no longer keeps its shard from opening.
@@ -291,4 +292,4 @@ releases:
       - description: Reads the hosts of a running cluster from a HoraeMeta member
         name: horaemeta
         namespace: null
-    release_date: '2026-12-29'
+    release_date: '2026-12-30'

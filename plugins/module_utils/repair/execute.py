@@ -22,7 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.repair import left
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan as repair_plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import NotRestored, Places, Plan
 
-# Seconds until a new leader lists its clusters.
+# Seconds until a new leader is elected and lists its clusters.
 LOADING = 10.0
 
 INTERVAL = 1.0
@@ -61,13 +61,15 @@ class Repair:
         return observation, replace(plan, dynamic_left=True) if runs_dynamic else plan
 
     def _read_cluster(self) -> Observation:
-        """Read the cluster. Repeat it while the list of clusters is empty, because a new leader returns an empty list until it has loaded them."""
+        """Read the cluster. Wait for a change of leader, which a shard keeper may cause at any time. A new leader lists no cluster at first."""
         observations: List[Observation] = []
 
         def poll(_elapsed: float) -> Optional[str]:
-            observations.append(observe(self.topology, self.request_timeout))
-            cluster = observations[-1].cluster
-            return "its clusters" if cluster is not None and cluster.names == () else None
+            current = observe(self.topology, self.request_timeout)
+            observations.append(current)
+            if current.leader is None and any(member.voting for member in current.members):
+                return "a leader"
+            return "its clusters" if current.cluster is not None and current.cluster.names == () else None
 
         wait(poll, LOADING, INTERVAL)
         return observations[-1]

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import http
+from ansible_collections.horaedb.cluster.plugins.module_utils.repair import execute
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import NotRestored
 
 from tests.unit.module_utils.repair.repair_helpers import DB1_SHARDS, restore
@@ -38,6 +39,32 @@ def test_a_stopped_member_does_not_prevent_the_repair(world):
     world.members["meta2"].stop()
     restore(world)
     assert world.is_intact and world.leader == "meta3"
+
+
+def test_a_change_of_leader_is_awaited(world, monkeypatch):
+    world.forget("db1")
+    world.etcd_leader = "meta2"
+    observe = execute.observe
+
+    def observe_and_finish_the_change(*arguments):
+        observation = observe(*arguments)
+        if world.etcd_leader:
+            assert observation.leader is None
+            world.etcd_leader = ""
+            world.elect("meta2")
+        return observation
+
+    monkeypatch.setattr(execute, "observe", observe_and_finish_the_change)
+    plan = execute.Repair(world.topology).plan()[1]
+    assert (plan.refusals, plan.lost) == ((), DB1_SHARDS)
+
+
+def test_members_that_keep_disagreeing_prevent_the_repair(world):
+    world.forget("db1")
+    world.etcd_leader = "meta2"
+    with pytest.raises(NotRestored, match="no leader that all members agree on"):
+        restore(world)
+    assert (world.stored.version, world.moves) == (2, [])
 
 
 def test_a_single_member_is_elected_again(make_world):
