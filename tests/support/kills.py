@@ -45,6 +45,7 @@ NODE_DAEMONS = ("horaedb-meta-proxy", "horaedb")
 # Starts a run, given the arguments kill_at and kill_after of playbook.run.
 Start = Callable[[Callable[[str], bool], float], Run]
 
+TRAP_PREFIX = "/usr/lib/python3/dist-packages/trap_"
 # Python loads this on a host. It sends a signal to a module that calls the function, and removes itself.
 TRAP = """
 import os, sys
@@ -74,8 +75,13 @@ def paused_at(host: Any, function: str) -> Iterator[Callable[[], None]]:
         host.run("pkill -CONT --runstates T " + MODULES)
 
 
+def has_trap(host: Any, function: str) -> bool:
+    """Return True if no module has called `function` since its trap was set."""
+    return bool(host.file(TRAP_PREFIX + function + ".pth").exists)
+
+
 def _set_trap(host: Any, function: str, number: int) -> None:
-    path = "/usr/lib/python3/dist-packages/trap_" + function
+    path = TRAP_PREFIX + function
     host.check_output("mkdir -p %s && echo %s >%s.py && echo import trap_%s >%s.pth", os.path.dirname(path), TRAP % (function, number), path, function, path)
 
 

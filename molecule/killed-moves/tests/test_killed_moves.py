@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.cluster import until
 from tests.support.keys import Keys
-from tests.support.kills import inside_procedure, paused_at
+from tests.support.kills import has_trap, inside_procedure, paused_at
 from tests.support.traffic import Reader, Refused
 
 # Functions of the target, in their order: the shard serves, is closed, has its logs installed, has its new owner, is in the written map, and is open.
@@ -55,6 +55,7 @@ def test_the_controller_dies_with_its_module(site, move):
         inside_procedure(site.machines.on(host), host, function)
         run = site.operator.run("rebalance", extra=move.extra, watch=lambda line: line.startswith("fatal: "))
         assert run.rc == -signal.SIGKILL, function
+        assert not has_trap(site.machines.on(host), function), "the run failed before %s:\n%s" % (function, run.output)
     for name in ("status", "site"):
         assert "the move of shard %d from %s to %s is unfinished" % (move.shard, move.source, move.target) in site.done(name).output
 
