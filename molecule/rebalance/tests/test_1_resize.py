@@ -1,8 +1,10 @@
 """From three data nodes to five, two and three, under load."""
 
+import contextlib
 import re
 from collections import Counter
 
+from tests.support.operator import once
 from tests.support.resizing import LONGEST_OUTAGE, PARTED
 from tests.support.traffic import get
 
@@ -32,12 +34,14 @@ def test_a_rebalance_follows_the_plan_of_check_mode(site):
     view = site.cluster.assert_whole()
     plan = re.findall(r"(?m)^(\d) +(db\d) +(db\d) +[\d.]+ MiB +[\d.]+ GiB$", site.done("rebalance", "--check", "--diff").output)
     assert len(plan) == 2 and site.cluster.assert_whole() == view
-    with site.under_load() as outages:
-        site.done("rebalance")
+    outages = []
+    with contextlib.ExitStack() as stack:
+        # Writes change the sizes, and so the plan.
+        site.done("rebalance", watch=once("Plan the moves", do=lambda: outages.append(stack.enter_context(site.under_load()))))
     assert site.cluster.assert_whole() == {**view, **{int(shard): target for shard, _source, target in plan}}
     assert any(site.machines.on(host).run("ls /var/backups/horaemeta/*.snapshot").rc == 0 for host in site.cluster.members)
     assert site.done("rebalance").changed == 0
-    assert_resized(site, [1, 1, 2, 2, 2], outages)
+    assert_resized(site, [1, 1, 2, 2, 2], outages[0])
 
 
 def test_three_nodes_are_emptied_and_removed(site):
