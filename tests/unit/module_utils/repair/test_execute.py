@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import itertools
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import http
@@ -65,6 +66,17 @@ def test_members_that_keep_disagreeing_prevent_the_repair(world):
     with pytest.raises(NotRestored, match="no leader that all members agree on"):
         restore(world)
     assert (world.stored.version, world.moves) == (2, [])
+
+
+def test_no_leader_is_awaited_without_a_quorum(world, monkeypatch):
+    world.members["meta1"].stop()
+    world.members["meta2"].stop()
+    world.members["meta3"].healthy = False
+    observe = Mock(wraps=execute.observe)
+    monkeypatch.setattr(execute, "observe", observe)
+    observation, plan = execute.Repair(world.topology).plan()
+    assert observation.leader is None and plan.refusals
+    assert observe.call_count == 1
 
 
 def test_a_single_member_is_elected_again(make_world):
