@@ -12,7 +12,7 @@ from stories.helpers import (
     FIRST_PLAN_SECONDS,
     HEARTBEAT_WAIT,
     Results,
-    count,
+    count_despite_moves,
     create,
     diagnose,
     fill,
@@ -48,7 +48,7 @@ def failover(context: Any) -> Results:
     wait_idle(cluster)
     cluster.nodes[2].kill()
     results["failover"] = seconds_until("failover", lambda: has_failed_over(cluster, 2), 70)
-    results["read after the failover"] = count(cluster, tables)
+    results["read after the failover"] = count_despite_moves(cluster, tables)
     cluster.nodes[2].start()
     results["rebalanced after the return"] = seconds_until("the original shard map", lambda: cluster.is_ready() and cluster.shard_map() == original_map, 60)
     wait_idle(cluster)
@@ -57,7 +57,7 @@ def failover(context: Any) -> Results:
     revoke_locks(cluster, 1)
     wait_for("failover", lambda: has_failed_over(cluster, 1), 60)
     results["failover with revoked locks"] = time.monotonic() - started
-    results["read"] = count(cluster, tables)
+    results["read"] = count_despite_moves(cluster, tables)
     return results
 
 
@@ -94,7 +94,7 @@ def map_lost(context: Any) -> Results:
     results["diagnose"] = diagnose(cluster)
     cluster.move_leader()
     results["repaired by a leader move"] = seconds_until("the map", lambda: node_shards <= cluster.shards_mapped_to(1), 20)
-    results["read"] = count(cluster, tables)
+    results["read"] = count_despite_moves(cluster, tables)
     wait_idle(cluster)
     shard = min(node_shards)
     other = cluster.node_name(0)

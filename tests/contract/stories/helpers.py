@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import time
+from functools import partial
 from typing import Any, Callable, Dict, List, Set, Tuple
 
 from harness.cluster import NAME, Cluster
@@ -73,6 +74,16 @@ def count(cluster: Cluster, tables: List[str], via: int = 0) -> int:
     return sum(
         len(reply.body["rows"]) for reply in (cluster.sql(via, "SELECT * FROM %s" % table) for table in tables) if reply.status == 200
     )
+
+
+def count_despite_moves(cluster: Cluster, tables: List[str]) -> int:
+    """Return the number of rows, and wait for each table that returns an error. The scheduler may move a shard right after all were Ready."""
+
+    def read(table: str) -> Any:
+        reply = cluster.sql(0, "SELECT * FROM %s" % table)
+        return reply.status == 200 and reply.body
+
+    return sum(len(wait_for("the rows of " + table, partial(read, table), 15)["rows"]) for table in tables)
 
 
 def seconds_until(description: str, check: Callable[[], Any], timeout: float) -> float:
