@@ -165,6 +165,8 @@ releases:
       - daemon - images from archives work with docker's containerd store and on Debian
         13, and podman gets the limit of open files.
       - destroy.yml - keeps accounts and files that the collection didn't create.
+      - destroy.yml - releases its lock, which blocked other controllers after a new
+        deployment on the kept data.
       - playbooks - a data node that was stopped for a step is started again if that
         step fails, and a killed run stops no daemon afterwards.
       - playbooks - use the last cached program, with a warning, if a registry or

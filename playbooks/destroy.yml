@@ -53,6 +53,14 @@
       block:
         - name: Remove the shard keeper
           ansible.builtin.import_role: {name: horaedb.cluster.shard_keeper, tasks_from: remove}
+        # The lock would return with the members' data. Without a quorum, a recorded success would make this task fail.
+        - name: Release the operation lock
+          horaedb.cluster.operation:
+            state: ended
+            result: "{{ 'ok' if preflight_result.lives else 'failed' }}"
+            topology: "{{ preflight_result.topology_json }}"
+            operation: "{{ preflight_result.operation }}"
+          run_once: true
         - name: Remove HoraeMeta
           ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: remove}
       rescue: *release_lock

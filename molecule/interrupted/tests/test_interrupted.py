@@ -1,5 +1,5 @@
 """The controller dies at any moment: the same command completes the operation, and nothing is lost.
-The tests run in the order of this file: deployment of bare hosts, then a rolling restart.
+The tests run in the order of this file: deployment of bare hosts, rolling restarts, then the removal.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ import pytest
 
 from tests.support import kills, playbook
 from tests.support.cluster import Cluster, until
+from tests.support.keys import Keys
 from tests.support.kills import daemons, leftovers
 from tests.support.rows import Rows
 from tests.support.services import events, process, slow_start
@@ -28,6 +29,7 @@ CHANGE = {
 }
 # Longer than the 10 s after which HoraeMeta forgets a node, shorter than the 30 s of its shard locks.
 START_DELAY = 14
+CONSENT = {"horaedb_cluster_destroy": "defaultCluster"}
 
 
 def kill_at_every_task(inventory: Path, variables: Mapping[str, object], play: str) -> Iterator[str]:
@@ -141,3 +143,28 @@ def test_a_slow_restart_stays_protected_when_its_controller_dies(
     assert started - stopped > START_DELAY and started > died, "the start was not delayed, or it finished before the controller died"
     assert cluster.assert_whole() == before
     rows.assert_kept()
+
+
+def test_a_cluster_removed_without_its_data_returns_unlocked(inventory: Path, cluster: Cluster, on: Callable[[str], Any], rows: Rows) -> None:
+    """The first removal has its lock in etcd, whose data stays. The second finds no cluster, so its lock is a file."""
+    rows.write()
+    before = cluster.assert_whole()
+    runs = [playbook.run("playbooks/destroy.yml", inventory, variables=CONSENT) for _ in range(2)]
+    assert [(run.rc, run.changed > 0) for run in runs] == [(0, True), (0, False)], runs[0].output + runs[1].output
+    lock_files = [host for host in cluster.members if on(host).file("/run/horaedb.cluster").exists]
+    deployment = playbook.run("site.yml", inventory)
+    assert deployment.rc == 0, deployment.output
+    assert (Keys(cluster).lock(), lock_files) == (None, [])
+    assert cluster.assert_whole() == before
+    rows.assert_kept()
+
+
+def test_a_removal_killed_at_every_task_is_completed_by_the_next_run(inventory: Path, cluster: Cluster, on: Callable[[str], Any]) -> None:
+    def start(kill_at: Callable[[str], bool], kill_after: float) -> playbook.Run:
+        variables = {**CONSENT, "horaedb_cluster_destroy_data": True}
+        return playbook.run("playbooks/destroy.yml", inventory, variables=variables, kill_at=kill_at, kill_after=kill_after)
+
+    killed = list(kills.once_at_every_task(start))
+    assert len(killed) >= 12, killed
+    for host in (*cluster.members, *cluster.nodes):
+        assert on(host).check_output("find /opt /var/lib /var/log /etc /run -maxdepth 3 -name 'horae*' ! -path '/run/systemd/*'") == "", host
