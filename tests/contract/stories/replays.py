@@ -79,6 +79,14 @@ def freeze_and_change_leader(cluster: Cluster) -> None:
     cluster.wait_leader()
 
 
+def restart_node_with_a_table(cluster: Cluster) -> int:
+    """Return the node's index. A real shard without tables opens too fast to be seen in Opening."""
+    wait_idle(cluster)
+    index = cluster.owner_of("t0")
+    cluster.nodes[index].restart()
+    return index
+
+
 Prepare = Callable[[Cluster], Any]
 PREPARATIONS: Dict[str, Prepare] = {
     "put enableSchedule true right after a leader change": lambda cluster: (wait_idle(cluster), cluster.move_leader(), cluster.wait_leader()),
@@ -91,7 +99,6 @@ PREPARATIONS: Dict[str, Prepare] = {
     "node shards, all well": wait_idle,
     "diagnose, a node just came back and its shards are not open yet": lambda cluster: cluster.nodes[0].restart(),
     "node shards, three shards have no node": lambda cluster: (wait_idle(cluster), cluster.nodes[0].restart()),
-    "db shards, opening": lambda cluster: (wait_idle(cluster), cluster.nodes[0].restart()),
     "drop node shards in a dynamic cluster": wait_idle,
     "get enableSchedule after a leader change": freeze_and_change_leader,
     "node shards, mapping lost while all nodes serve": lambda cluster: (wait_idle(cluster), lose_the_map(cluster)),
@@ -117,12 +124,12 @@ def split_dynamic() -> Tuple[List[Capture], List[Capture]]:
     return [c for c in captures if c not in local], local
 
 
-def send_until_match(cluster: Cluster, capture: Capture, replace: Dict[str, str], retry_seconds: float) -> Reply:
+def send_until_match(cluster: Cluster, capture: Capture, replace: Dict[str, str], retry_seconds: float, db: int = 0) -> Reply:
     """Return the first reply that matches, or the last one."""
     deadline = time.monotonic() + retry_seconds
     while True:
         try:
-            reply = send(cluster, capture, replace)
+            reply = send(cluster, capture, replace, db)
             if capture.case == "db shards, opening":
                 reply = only_opening(reply)
             if not capture.differences_from(reply) and not is_map_complete(cluster, capture, reply):
@@ -170,7 +177,8 @@ def prepare_and_send(cluster: Cluster, capture: Capture) -> Reply:
         replace.update(owner_and_other(cluster, shard=1))
     if capture.case.startswith("select through another node"):
         replace["t0"] = next(t for t in ("t0", "t1", "t2") if t not in cluster.tables_on(0))
-    reply = send_until_match(cluster, capture, replace, TRANSIENT_TIMEOUT if capture.case in TRANSIENT_CASES else 0)
+    db = restart_node_with_a_table(cluster) if capture.case == "db shards, opening" else 0
+    reply = send_until_match(cluster, capture, replace, TRANSIENT_TIMEOUT if capture.case in TRANSIENT_CASES else 0, db)
     return with_captured_table_name(reply, replace["t0"]) if "t0" in replace else reply
 
 
