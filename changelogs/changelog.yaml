@@ -239,6 +239,8 @@ releases:
         HTML report, and pack logs without secrets.
       - playbooks - run your own tasks before and after each host (``horaedb_cluster_hooks``),
         and pause between hosts (``horaedb_cluster_pause``).
+      - playbooks - the last message of a failed run refers to status.yml for the
+        remedies.
       - replace_member.yml, remove_member.yml, replace_disk.yml - add, replace and
         remove members, and return a data node to service after the loss of its disk.
       - role preflight - refuses values of a wrong type, ignored variable files, unsuitable

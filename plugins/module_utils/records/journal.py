@@ -222,6 +222,7 @@ def epilogue(operation: Operation, message: str, before: Daemons, after: Daemons
             "%s stopped: %s" % (operation.what, headline(message) or "see above"),
             "Changed so far: %s." % ("; ".join(changed) if changed else "no version and no configuration of a running daemon"),
             "Installed: %s." % ("; ".join("%s on %s" % (label, ", ".join(hosts)) for label, hosts in hosts_by_version.items()) or "unknown"),
+            "If the cluster has problems, horaedb.cluster.status shows them with their remedies.",
             "Fix the cause and run the playbook again. It resumes from here.%s" % (" " + lock if lock else ""),
         ]
     )

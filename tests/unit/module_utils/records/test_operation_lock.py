@@ -392,6 +392,7 @@ def test_the_failure_epilogue_reports_the_versions_and_the_next_step() -> None:
     assert "restart.yml stopped: db2: not ready\n" in text
     assert "horaedb 2.1.0 -> 2.2.0 on db1" in text
     assert "horaedb 2.1.0 on db2" in text
+    assert "horaedb.cluster.status" in text
     assert "run the playbook again" in text
 
 
