@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import os
 import tempfile
 from typing import IO, Callable, Iterator, Optional, Tuple
@@ -20,6 +21,20 @@ def beside(path: str) -> str:
     The name is fixed, so interrupted runs leave at most one such file. Everything that reads these folders skips hidden files.
     """
     return os.path.join(os.path.dirname(path), _PREFIX + os.path.basename(path))
+
+
+def sync_path(path: str) -> None:
+    """Write a file, or the entries of a folder, to the disk."""
+    # A user may lack the right to read a folder in which it may write.
+    with contextlib.suppress(PermissionError):
+        descriptor = os.open(path, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        except OSError as error:
+            if error.errno != errno.EINVAL:  # some network shares can't sync a folder
+                raise
+        finally:
+            os.close(descriptor)
 
 
 # Ansible's atomic_move() creates a new file with the umask's permissions before it sets the mode. These files may contain secrets.
@@ -42,6 +57,7 @@ def replacing(path: str, prepare: Optional[Callable[[str], None]] = None) -> Ite
     except Exception:
         os.unlink(temporary)
         raise
+    sync_path(os.path.dirname(path) or ".")
 
 
 @contextlib.contextmanager

@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from typing import Dict, Iterable, Iterator, List, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import TableEntry
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 
 LOGS = ("wal", "manifest")
@@ -106,7 +106,6 @@ class ShardFiles:
         notes = {**read_notes(self._node), self._shard: {"state": state, **fields}}
         with replacing(os.path.join(self._node.data_dir, NOTES)) as stream:
             stream.write(json.dumps(notes, indent=1).encode())
-        _fsync(self._node.data_dir)
 
     def sync(self, since: float = 0.0) -> None:
         """Write the copied files to the disk. since: Unix time before which all changes are already there."""
@@ -117,7 +116,7 @@ class ShardFiles:
                     paths.add(path)
                     path = os.path.dirname(path)
             for path in paths:
-                _fsync(path)
+                sync_path(path)
 
     def install_logs(self) -> None:
         """Give the copied logs their names."""
@@ -128,7 +127,7 @@ class ShardFiles:
             if os.path.isdir(part.paths[0]):
                 os.rename(part.paths[0], log)
             _remove(part.destination)
-            _fsync(os.path.dirname(log))
+            sync_path(os.path.dirname(log))
 
     def remove(self) -> None:
         """Delete the shard's files. An empty file takes the place of each log, so that HoraeDB can't open the shard here without its data."""
@@ -136,6 +135,7 @@ class ShardFiles:
             _remove(path)
         for log in self.logs:
             os.close(os.open(log, os.O_CREAT | os.O_EXCL, 0o644))
+            sync_path(os.path.dirname(log))
 
     def unblock(self) -> None:
         for log in filter(os.path.isfile, self.logs):
@@ -151,11 +151,3 @@ def _remove(path: str) -> None:
         os.unlink(path)
     elif os.path.isdir(path):
         shutil.rmtree(path)
-
-
-def _fsync(path: str) -> None:
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

@@ -23,6 +23,7 @@ import tempfile
 from typing import IO, Dict, Iterator, List, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
 DIGEST = ".sha256"
@@ -215,6 +216,7 @@ def restore(archive: str, paths: Sequence[str], user: str, time: str) -> str:
         for name in os.listdir(staged):
             os.rename(os.path.join(staged, name), os.path.join(path, name))
         os.rmdir(staged)
+        sync_file_system(path)
     return old_dir
 
 
@@ -259,6 +261,7 @@ def _unpack(archive: str, source: str, path: str, user: str) -> None:
         for name in (*folders, *files):
             os.lchown(os.path.join(parent, name), owner.pw_uid, owner.pw_gid)
     os.chown(path, owner.pw_uid, owner.pw_gid)
+    sync_file_system(staged)
 
 
 def entries(path: str) -> List[str]:

@@ -19,8 +19,9 @@ import shutil
 import subprocess
 from typing import List, Sequence, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of, sha256_of_stream
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.data_copy import FINISHED, entries, files
 
@@ -85,6 +86,7 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
             raise MoveRefused(_DIFFERS % (target, source))
         shutil.copystat(source, target)
         os.unlink(os.path.join(target, FILLING))
+        sync_path(target)
     return bool(pending)
 
 
@@ -97,6 +99,7 @@ def mark_unfinished(target: str) -> None:
     os.makedirs(target, mode=0o750, exist_ok=True)
     with open(os.path.join(target, FILLING), "w", encoding="utf-8"):
         pass
+    sync_path(target)
 
 
 def _remove_unfinished(source: str, target: str) -> None:
@@ -157,6 +160,8 @@ def change_owner(paths: Sequence[str], user: str) -> bool:
             if (stat.st_uid, stat.st_gid) != (owner.pw_uid, owner.pw_gid):
                 os.lchown(entry, owner.pw_uid, owner.pw_gid)
                 changed = True
+        if changed:
+            sync_file_system(path)
     return changed
 
 

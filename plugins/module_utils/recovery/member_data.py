@@ -26,6 +26,8 @@ from typing import Any, Callable, Dict, Iterator, List, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import sync_path
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
 # argv -> exit code, standard output, standard error
@@ -152,12 +154,14 @@ def switch(data_dir: str, user: str, replaced: str) -> str:
     staged = os.path.join(data_dir, STAGED)
     for path in (data_dir, staged, *_paths_below(staged)):
         os.chown(path, owner.pw_uid, owner.pw_gid)
+    sync_file_system(staged)
     old_dir = move_old_data(data_dir, replaced)
     with open(os.path.join(data_dir, UNFINISHED), "w", encoding="utf-8"):
         pass
     for part in PARTS:
         os.rename(os.path.join(staged, part), os.path.join(data_dir, part))
     os.rmdir(staged)
+    sync_path(data_dir)
     return old_dir
 
 
@@ -169,6 +173,7 @@ def move_old_data(data_dir: str, replaced: str) -> str:
         os.makedirs(old_dir, mode=0o700, exist_ok=True)
     for part in old:
         os.rename(os.path.join(data_dir, part), os.path.join(old_dir, part))
+        sync_path(data_dir)
     return old_dir if old else ""
 
 

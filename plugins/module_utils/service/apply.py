@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import json
 import posixpath
+import re
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Callable, Dict, Iterator, List, Mapping, NoReturn, Optional, Sequence
@@ -277,6 +278,9 @@ class Transaction:
     def _enable(self, _arg: str) -> None:
         # The reload is the slowest part, and the next step does it anyway.
         self._systemctl("enable", "--quiet", "--no-reload")
+        # systemctl doesn't sync the link, without which the service wouldn't start after a power cut.
+        for target in re.findall(r"^WantedBy=(\S+)$", self.desired.unit, re.MULTILINE):
+            self._run(["sync", "%s/%s.wants" % (posixpath.dirname(self.desired.layout.unit), target)])
 
     def _restart(self, verb: str) -> None:
         if verb == "restart":

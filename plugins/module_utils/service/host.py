@@ -73,7 +73,7 @@ class HostReader(Protocol):
 
 
 class Host(HostReader, Protocol):
-    """All operations. `write`, `symlink` and `rename` are atomic. All files belong to root and `group`."""
+    """All operations. `write`, `symlink` and `rename` are atomic and survive a power cut. All files belong to root and `group`."""
 
     def tail(self, path: str, offset: int, limit: int) -> bytes: ...
 
@@ -197,7 +197,7 @@ class TargetHost:
         temporary = atomic_write.beside(path)
         self.remove(temporary)
         os.link(source, temporary)
-        os.replace(temporary, path)
+        self.rename(temporary, path)
 
     def own(self, path: str, mode: int, group: str) -> None:
         self._attributes(path, path, mode, group)
@@ -206,10 +206,11 @@ class TargetHost:
         temporary = atomic_write.beside(path)
         self.remove(temporary)
         os.symlink(target, temporary)
-        os.replace(temporary, path)
+        self.rename(temporary, path)
 
     def rename(self, source: str, path: str) -> None:
         os.rename(source, path)
+        atomic_write.sync_path(os.path.dirname(path))
 
     def remove(self, path: str) -> None:
         if os.path.isdir(path) and not os.path.islink(path):

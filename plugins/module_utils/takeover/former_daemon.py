@@ -107,6 +107,8 @@ class FormerDaemon:
             host.write(self.folder + "/container", self.container["id"].encode() + b"\n", 0o600, "root")
             host.mkdir(os.path.dirname(PODMAN_DROP_IN), 0o755, "root")
             host.write(PODMAN_DROP_IN, PODMAN_RESTART.encode(), 0o644, "root")
+        # After a power cut, it must not start again on outdated data.
+        _run(host, ["sync", "--file-system", starters.UNITS])
 
     def stop(self, host: Host) -> None:
         daemons = processes.running(self.program)
@@ -132,13 +134,13 @@ class FormerDaemon:
         self._rename_container(host, KEPT_SUFFIX)
         for path in self.files:
             if os.path.lexists(path):
-                shutil.move(path, self._kept(path))
+                _move(host, path, self._kept(path))
 
     def enable(self, host: Host) -> None:
         """Undo disable() and put_away()."""
         for path in self.files:
             if os.path.lexists(self._kept(path)) and not os.path.lexists(path):
-                shutil.move(self._kept(path), path)
+                _move(host, self._kept(path), path)
         _run(host, ["systemctl", "daemon-reload"])
         for unit in self.enabled:
             _run(host, ["systemctl", "enable", "--quiet", unit])
@@ -224,6 +226,11 @@ class FormerDaemon:
 def _files_of(host: Host, unit: str) -> List[str]:
     paths = [starters.unit_property(host, unit, "FragmentPath"), "%s/%s" % (starters.UNITS, unit), "%s/%s.d" % (starters.UNITS, unit)]
     return [path for path in dict.fromkeys(paths) if path.startswith(starters.UNITS + "/") and os.path.lexists(path) and not path.endswith("@.service")]
+
+
+def _move(host: Host, source: str, target: str) -> None:
+    """Move a file or a folder. If it has to be copied to another file system, sync the copy before the source is deleted."""
+    shutil.move(source, target, copy_function=lambda file, copy: _run(host, ["sync", str(shutil.copy2(file, copy))]))
 
 
 def _have_ended(daemons: Sequence[Process], timeout: float) -> bool:

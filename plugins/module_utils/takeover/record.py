@@ -45,8 +45,6 @@ class Record:
         for folder in (FOLDER, self.former.folder):
             host.mkdir(folder, 0o700, "root")
         host.write(os.path.join(self.former.folder, UNFINISHED), json.dumps(asdict(self), indent=2).encode(), 0o600, "root")
-        # The next step relies on the record, also after a power failure.
-        host.run(["sync", self.former.folder])
 
     def finish(self, host: Host) -> None:
         host.rename(os.path.join(self.former.folder, UNFINISHED), os.path.join(self.former.folder, FINISHED))
