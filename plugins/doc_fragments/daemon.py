@@ -64,6 +64,7 @@ options:
       content: {description: Content of the file., type: str, required: true}
       secret: {description: Whether the whole file is a secret., type: bool, default: false}
       code: {description: Whether a diff shows a digest instead of the text., type: bool}
+      base64: {description: Whether the content is a binary file in Base64., type: bool}
   environment: {description: Variables for the file C(@dir@/environment)., type: dict, default: {}}
   unit: {description: "Text of the unit, with C(Environment=HORAE_GENERATION=@generation@). C(@dir@) is the generation's directory.", type: str}
   checks: {description: Commands that must succeed on a new generation., type: list, elements: list, default: []}

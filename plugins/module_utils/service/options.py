@@ -57,7 +57,9 @@ def argument_spec() -> Dict[str, Any]:
         "product": {"type": "str", "default": ""},
         "executable": path,
         "packages": list_of(name=required, provides=required_path, unused_service=text),
-        "configs": list_of(name=required, content=required, secret={"type": "bool", "default": False, "no_log": False}, code={"type": "bool"}),
+        "configs": list_of(
+            name=required, content=required, secret={"type": "bool", "default": False, "no_log": False}, code={"type": "bool"}, base64={"type": "bool"}
+        ),
         "environment": {"type": "dict", "default": {}},
         "unit": text,
         "checks": {"type": "list", "elements": "list", "default": []},

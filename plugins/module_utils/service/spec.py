@@ -9,6 +9,7 @@ Pure: nothing here reads the host.
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import json
 import posixpath
@@ -147,6 +148,7 @@ class Desired:
     secret_configs: Tuple[str, ...] = ()
     # The names of the configs that a diff shows as one digest.
     code_configs: Tuple[str, ...] = ()
+    base64_configs: Tuple[str, ...] = ()
 
     @cached_property
     def layout(self) -> Layout:
@@ -198,8 +200,8 @@ class Desired:
 
     @cached_property
     def texts(self) -> Dict[str, bytes]:
-        """The text files of the generation, by name."""
-        texts = {name: content.encode() for name, content in self.configs}
+        """The files of the generation except its binary, by name."""
+        texts = {name: base64.b64decode(content) if name in self.base64_configs else content.encode() for name, content in self.configs}
         texts[ENVIRONMENT] = environment_file(self.environment).encode()
         texts[self.layout.service] = self.unit.encode()
         return texts
@@ -266,6 +268,7 @@ def from_options(options: Mapping[str, Any]) -> Desired:
         product=options.get("product") or "",
         secret_configs=tuple(config["name"] for config in options.get("configs") or () if config.get("secret")),
         code_configs=tuple(config["name"] for config in options.get("configs") or () if config.get("code")),
+        base64_configs=tuple(config["name"] for config in options.get("configs") or () if config.get("base64")),
     )
 
 

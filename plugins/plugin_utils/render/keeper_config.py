@@ -17,7 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.handove
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.heartbeats import longest_period
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import cures, operation_lock
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import program_files
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import program_config
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.systemd_unit import host_files
 
 NAME = "horaedb-shard-keeper"
@@ -84,10 +84,9 @@ def keeper_config(topology: Topology, host: str, spec: Mapping[str, Any]) -> Dic
         "backup_ages": monitoring.get("backup_ages", {}),
         "certificates": monitoring.get("certificates", {}),
     }
-    texts = {**program_files(), "keeper.json": json.dumps(settings, indent=4, sort_keys=True)}
     return {
         "config": settings,
-        "configs": [{"name": name, "content": text, "code": name.endswith(".py")} for name, text in texts.items()],
+        "configs": [program_config("shard_keeper", "shard_keeper"), {"name": "keeper.json", "content": json.dumps(settings, indent=4, sort_keys=True)}],
         "files": host_files(NAME, spec["user"], [spec["state_dir"]], spec["log_dir"]) + units,
         # Starts and stops the path units together with the keeper.
         "links": [

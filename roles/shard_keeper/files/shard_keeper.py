@@ -12,7 +12,7 @@ member. If the leader key names a member that can't lead, the keeper revokes its
 
 keeper_decisions.py and leader_watch.py decide, keeper_reading.py polls, leader_cure.py acts, shard_repair.py opens and restores shards, places.py stores
 the daemons' addresses, keeper_metrics.py and cluster_metrics.py report, and this file contains the service. It needs only Python 3.8:
-plugin_utils/render/keeper_program.py installs the imported module_utils beside it.
+plugin_utils/render/keeper_program.py packs it with the imported module_utils.
 """
 
 from __future__ import annotations
@@ -379,7 +379,3 @@ def main(arguments: Optional[List[str]] = None) -> int:
     watch.run()
     watch.log.write("stopped")
     return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -14,7 +14,7 @@
     configs: "{{ __shard_keeper_derived.configs }}"
     # Test the program with the host's Python. -B keeps bytecode files out of the generation.
     checks:
-      - ["{{ shard_keeper_executable | normpath }}", -B, "@dir@/shard_keeper.py", --config, "@dir@/keeper.json", --check]
+      - ["{{ shard_keeper_executable | normpath }}", -B, "@dir@/shard_keeper.pyz", --config, "@dir@/keeper.json", --check]
     environment: "{{ __shard_keeper_derived.environment }}"
     unit: "{{ __shard_keeper_unit | horaedb.cluster.service_unit }}"
     files: "{{ __shard_keeper_derived.files }}"

@@ -14,7 +14,7 @@ __shard_keeper_unit:
   description: Keeps shards and leadership of {{ __shard_keeper_derived.config.cluster }}
   user: "{{ shard_keeper_user }}"
   group: "{{ shard_keeper_user }}"
-  command: "{{ shard_keeper_executable | normpath }} -B @dir@/shard_keeper.py --config @dir@/keeper.json"
+  command: "{{ shard_keeper_executable | normpath }} -B @dir@/shard_keeper.pyz --config @dir@/keeper.json"
   writable: ["{{ shard_keeper_state_dir | normpath }}"]
   log: "{{ shard_keeper_log_dir | normpath }}/horaedb-shard-keeper.log"
   after: [horaemeta.service]

@@ -10,7 +10,7 @@ import time
 from typing import Any, List
 
 import grpc
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import program_files
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.keeper_program import zipapp
 from harness.cluster import NAME, Cluster
 from harness.process import Daemon, wait_for
 from harness.web import send_request
@@ -32,8 +32,7 @@ class Keeper:
     def __init__(self, cluster: Cluster, index: int) -> None:
         home = cluster.root / ("keeper%d" % (index + 1))
         home.mkdir()
-        for name, source in program_files().items():
-            (home / name).write_text(source)
+        (home / "shard_keeper.pyz").write_bytes(zipapp("shard_keeper", "shard_keeper"))
         urls = [(member.name, cluster.api(i), cluster.etcd(i)) for i, member in enumerate(cluster.members)]
         config = {
             "cluster": NAME,
@@ -57,7 +56,7 @@ class Keeper:
         }
         path = home / "keeper.json"
         path.write_text(json.dumps(config))
-        command = cluster.hosts[index].command(sys.executable, str(home / "shard_keeper.py"), "--config", str(path))
+        command = cluster.hosts[index].command(sys.executable, str(home / "shard_keeper.pyz"), "--config", str(path))
         self.daemon = Daemon("keeper%d" % (index + 1), command, home / "log", {})
         self._kill_file = home / "kill-horaemeta"
 

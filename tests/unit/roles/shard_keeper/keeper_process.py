@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import subprocess
@@ -43,13 +44,12 @@ class Keeper:
         self.kill_file, self.restart_file, self.addresses_file = folder / "kill", folder / "restart", folder / "node_addresses.json"
         installed = keeper_config(world.topology, "meta1", {**SHORT_TIMES, "port": free_port(), "user": "k", "state_dir": str(folder), "log_dir": str(folder)})
         self.config = {**installed["config"], **SHORT_TIMES, "kill_file": str(self.kill_file), "restart_file": str(self.restart_file)}
-        for file in installed["configs"]:
-            (folder / file["name"]).write_text(file["content"])
+        (folder / "shard_keeper.pyz").write_bytes(base64.b64decode(installed["configs"][0]["content"]))
 
     def start(self, *options, **changes):
         (self.folder / "keeper.json").write_text(json.dumps({**self.config, **changes}))
         # -E and -S leave only the standard library and the keeper's files.
-        command = [sys.executable, "-BES", "shard_keeper.py", "--config", "keeper.json", *options]
+        command = [sys.executable, "-BES", "shard_keeper.pyz", "--config", "keeper.json", *options]
         with open(self.folder / "log", "wb") as log:
             self.process = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log, env={**os.environ, "http_proxy": unused_url()})
 
