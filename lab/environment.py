@@ -29,6 +29,7 @@ TOOL_PACKAGES = {
 # The Python version of a lab host, which is the controller in the tests without a network.
 PYTHONS = {"bookworm": "3.11", "bullseye": "3.9", "trixie": "3.13"}
 KAFKA = "kafka"
+DISKS = "disks"
 BROWSER = "browser"
 HISTORY = "history"
 
@@ -105,6 +106,9 @@ def _missing_packages(purpose: str, parts: Collection[str], distro: str) -> dict
         missing["zstd"] = "the unit tests compress copies of data with it"
     if BROWSER in parts and shutil.which("chromium") is None:
         missing["chromium"] = "tests the page that report.yml writes"
+    for package, program in (("e2fsprogs", "mkfs.ext4"), ("xfsprogs", "mkfs.xfs")) if DISKS in parts else ():
+        if shutil.which(program) is None:
+            missing[package] = "makes the disks for power cuts"
     if REGISTRY in parts and shutil.which("skopeo") is None:
         missing["skopeo"] = "the collection pulls images with it"
     return missing

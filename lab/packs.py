@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from typing import Optional
 
 from lab import artifact, cores, reference, sanity
-from lab.console import LabError
+from lab.console import LabError, announce
 from lab.context import Context
-from lab.environment import BROWSER, ENGINE, HISTORY, KAFKA, REGISTRY, TOOL, VENV, WHEELS
+from lab.environment import BROWSER, DISKS, ENGINE, HISTORY, KAFKA, REGISTRY, TOOL, VENV, WHEELS
 from lab.model import Lab
 from lab.paths import ROOT
 
@@ -27,9 +27,11 @@ SETS = {
 SHARING_SCENARIOS = ("access", "airgap", "artifacts", "container", "dynamic", "guards", "releases", "remote-moves", "reuse", "scale", "standalone")
 # Software that single scenarios need besides Ansible and an engine.
 SCENARIO_NEEDS = {
-    **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,)},
+    **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,), "power": (HISTORY, DISKS)},
     **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
 }
+# The simulators have no storage engine.
+NEED_REAL_DAEMONS = ("molecule:power",)
 # The unit tests of code that Ansible runs. They take as long as all other unit tests together.
 WITH_ANSIBLE = tuple(
     f"tests/unit/{name}" for name in ("action", "callback", "modules", "roles", "test_examples.py", "test_playbooks.py", "test_tags.py", "test_validate.py")
@@ -127,4 +129,12 @@ def select(packs: Sequence[Pack], names: Sequence[str]) -> list[Pack]:
         if not matches:
             raise LabError(f"no such pack: {name}; there are: {', '.join([*SETS, *(pack.name for pack in packs)])}")
         selection.update(matches)
-    return list(selection.values() if names else packs)
+    has_real_daemons = os.environ.get("HORAE_META_BIN") and os.environ.get("HORAE_DB_BIN")
+    selection = selection or {pack.name: pack for pack in packs}
+    for name in [name for name in NEED_REAL_DAEMONS if name in selection and not has_real_daemons]:
+        reason = f"{name} needs the real daemons: set HORAE_META_BIN and HORAE_DB_BIN"
+        if name in names:
+            raise LabError(reason)
+        announce(f"{reason}. It is left out.")
+        del selection[name]
+    return list(selection.values())

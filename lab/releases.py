@@ -7,11 +7,12 @@ from pathlib import Path
 from lab.console import LabError, announce, run
 from lab.paths import ROOT
 
-# One commit for each format of records and hosts. The last one added users, the firewall and HTTPS.
+# One commit for each format of records and hosts. 0.5.0-access added users, the firewall and HTTPS.
 COMMITS = {
     "0.4.0": "c61372d3c74a3435ff2c22beb9de82e441ef8f17",
     "0.5.0": "05b2309de32b85cbd9e723c83a0a905c5034df65",
     "0.5.0-access": "ea2f26084a77932689e3ede58bc8798c633bbde0",
+    "0.6.0": "6cd00d4cf86d63871eb65fc61033187e66cf89e6",
 }
 
 

@@ -34,6 +34,7 @@ action_groups:
     - config_check
     - connection_check
     - daemon
+    - data_check
     - data_copy
     - data_move
     - etcd_member

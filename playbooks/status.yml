@@ -24,6 +24,11 @@
       register: __status_look
       changed_when: false
       check_mode: false
+    - name: Check the files of the tables
+      horaedb.cluster.data_check: {topology: "{{ preflight_result.topology_json }}", host: "{{ inventory_hostname }}", quiet: true}
+      register: __status_files
+      when: inventory_hostname in lookup('horaedb.cluster.run', 'local_wal_hosts')
+      failed_when: false  # Unreadable files are a finding.
     - name: Stop here unless a comparison was requested
       ansible.builtin.meta: end_play
       when: not horaedb_cluster_status_drift | default(false) | bool

@@ -1,5 +1,5 @@
 ---
-# Lost disks, lost quorums and a power cut. The tests deploy the cluster.
+# Lost disks, lost quorums and a stop of the whole cluster. The tests deploy the cluster.
 provisioner:
   inventory:
     group_vars:

@@ -4,3 +4,4 @@ platforms:
   - {name: release-0-4-0}
   - {name: release-0-5-0}
   - {name: release-0-5-0-access}
+  - {name: release-0-6-0}

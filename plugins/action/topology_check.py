@@ -54,6 +54,7 @@ class ActionModule(ActionBase):
                 "seen_again": {"type": "list", "elements": "str", "default": []},
                 "repair": {"type": "bool", "default": False},
                 "restore": {"type": "bool", "default": False},
+                "only_stops": {"type": "bool", "default": False},
                 "start_over": {"type": "bool", "default": False},
                 "replaced": {"type": "list", "elements": "str", "default": []},
                 "moved": {"type": "list", "elements": "str", "default": []},

@@ -89,9 +89,10 @@ options:
   state:
     description:
       - V(staged) installs and tests the generation. V(started) also starts a stopped service. V(restarted) also restarts a process of another generation.
+      - V(attached) is like V(restarted), but doesn't wait for the process. It is for a unit that only runs while another unit does.
       - V(rerun) restarts the process with its current files, without a rollback. V(absent) removes everything except data, logs and the user.
     type: str
-    choices: [staged, started, restarted, rerun, stopped, absent]
+    choices: [staged, started, restarted, attached, rerun, stopped, absent]
     default: started
   force: {description: "With O(state=restarted), restart the process even if it already runs the desired generation.", type: bool, default: false}
   downgrade: {description: "Accept a lower version, which may not be able to read the data.", type: bool, default: false}

@@ -26,7 +26,8 @@ def status_command(topology: Mapping[str, Any], host: str, snapshot_dir: str | N
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import host_look
 
     folder = str(snapshot_dir or defaults("horaemeta")["horaemeta_snapshot_dir"])
-    return output.framed(host_look.command(Topology.from_dict(plain(topology)), host, folder) + "\n" + host_script.runs_script())
+    model = Topology.from_dict(plain(topology))
+    return output.framed(host_look.command(model, host, folder) + "\n" + host_script.folders_script(model, host) + host_script.runs_script())
 
 
 def status_page(status: Mapping[str, Any]) -> str:

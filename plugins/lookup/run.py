@@ -28,11 +28,14 @@ notes:
   - C(connections) - The results of the connection test.
   - C(daemons before|after) - The versions and generations, for the journal.
   - C(data_dirs) - This data node's directories with data.
+  - C(data_keeper PYTHON PRIVATE_USERS) - The program and the unit of this host's data keeper.
+  - C(drop_in DAEMON) - The drop-in that protects the daemon's data.
   - C(excluded_hosts IS_RUNNING) - The running or the stopped hosts outside of this run.
   - C(excluded_running_hosts) - The hosts outside of this run with at least one running daemon.
   - C(has_proxies) - Whether the data nodes reach HoraeMeta through haproxy.
   - C(is_unchanged) - Whether this run has changed nothing on a running cluster.
   - C(keyword NAME) - A keyword such as C(become), from the user's play or the command line.
+  - C(local_wal_hosts) - The data nodes with a local WAL.
   - C(login) - The user and the password for the write-read test.
   - C(member) - This host's member in the topology.
   - C(metadata_age) - The seconds since HoraeMeta's metadata was restored.

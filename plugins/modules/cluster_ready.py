@@ -97,6 +97,7 @@ options:
   operation: {description: Internal. The operation whose journal entry is closed and whose lock is released after a success., type: dict}
   before: {description: Internal. The daemons before O(operation)., type: dict, default: {}}
   after: {description: Internal. The daemons after O(operation)., type: dict, default: {}}
+  damaged: {description: Internal. RV(horaedb.cluster.data_check#module:damaged) by host., type: dict, default: {}}
 attributes:
   check_mode:
     description:
@@ -251,6 +252,7 @@ def run(module: AnsibleModule, conditions: verify.Conditions, clock: Callable[[]
         result["assignment"] = {host: list(shards) for host, shards in shards_by_host(topology, ready.observation).items()}
     if params["record"]:
         result.update(record(module, conditions, ready))
+    verify.refuse_damage(topology, ready.observation, params["damaged"])  # after the record, which a restore needs
     if params["operation"] and not module.check_mode:
         operation = Operation.from_dict(params["operation"])
         OperationLock(topology, params["request_timeout"], clock).release_lock(operation, journal.OK, "", params["before"], params["after"])
@@ -302,6 +304,7 @@ def main() -> None:
             operation={"type": "dict"},
             before={"type": "dict", "default": {}},
             after={"type": "dict", "default": {}},
+            damaged={"type": "dict", "default": {}},
         ),
         supports_check_mode=True,
     )

@@ -48,6 +48,7 @@ options:
   downtimes: {description: Internal. Hosts whose planned downtime is no finding., type: list, elements: str, default: []}
   repair: {description: "Internal. Accept an interrupted repair, and changes that a repair doesn't apply.", type: bool, default: false}
   restore: {description: "Internal. Accept empty members, and refuse a working quorum.", type: bool, default: false}
+  only_stops: {description: "Internal. Accept missing disks, because the run starts no daemon.", type: bool, default: false}
   start_over: {description: Internal. Accept differences from a cluster that was never verified and has no tables., type: bool, default: false}
   replaced: {description: Internal. Members that will rejoin or leave the cluster., type: list, elements: str, default: []}
   moved: {description: "Internal. Hosts whose directories, users, addresses and names may change.", type: list, elements: str, default: []}
@@ -209,6 +210,7 @@ start_over: {description: "Internal. The data directories by host, if the cluste
 access: {description: Internal. The work for the role C(horaedb.cluster.access)., returned: with O(live), type: dict}
 monitoring: {description: Internal. The work for the role C(horaedb.cluster.monitoring)., returned: when nothing is refused, type: dict}
 monitored: {description: Internal. Hosts that have or need exporters., returned: with O(live), type: list, elements: str}
+empty_nodes: {description: Internal. Data nodes whose disk is missing., returned: with O(live), type: list, elements: str}
 new_hosts: {description: Internal. Hosts that lack one of their daemons., returned: with O(live), type: list, elements: str}
 unseen: {description: Internal. Hosts whose disks must be checked first., returned: with RV(findings), type: list, elements: str}
 remote: {description: Internal. Data nodes with remote storage., returned: when nothing is refused, type: list, elements: str}

@@ -196,8 +196,8 @@ class ByHand:
         self.rows.assert_kept(30)
 
     def reboot(self):
-        self.on_all(self.machines.pull_the_plug, self.hosts)
-        self.on_all(self.machines.power_on, self.hosts)
+        self.on_all(self.machines.kill_host, self.hosts)
+        self.on_all(self.machines.start_host, self.hosts)
 
     @contextlib.contextmanager
     def under_load(self):

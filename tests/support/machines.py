@@ -78,17 +78,17 @@ class Machines:
             network.heal(self._containers[host])
 
     @contextlib.contextmanager
-    def without_power(self, host: str) -> Iterator[None]:
-        self.pull_the_plug(host)
+    def host_killed(self, host: str) -> Iterator[None]:
+        self.kill_host(host)
         try:
             yield
         finally:
-            self.power_on(host)
+            self.start_host(host)
 
-    def pull_the_plug(self, host: str) -> None:
+    def kill_host(self, host: str) -> None:
         engine.docker("kill", self._containers[host])
 
-    def power_on(self, host: str) -> None:
+    def start_host(self, host: str) -> None:
         engine.docker("start", self._containers[host])
         self.wait_for_boot(host)
 

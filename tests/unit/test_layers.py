@@ -17,7 +17,7 @@ HOSTS, CONTROLLER = "module_utils", "plugin_utils"
 # From the bottom to the top. A package only imports packages in earlier entries.
 ORDER = {
     HOSTS: (
-        *("errors", "common model", "api", "records storage", "health", "leadership scheduling"),
+        *("errors", "common model", "api", "records storage datafiles", "health", "leadership scheduling"),
         *("repair verification service recovery", "rebalance takeover", "procedures firewall"),
     ),
     CONTROLLER: ("schema", "render service remote", "inventory", "operation playbook", "artifacts", "preflight", "adopt bundle status"),

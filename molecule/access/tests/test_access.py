@@ -108,9 +108,9 @@ def test_the_firewall_rules_survive_a_reboot(operator: Operator, cluster: Cluste
     operator.done("stop")
     machines.on("meta1").check_output("systemctl enable nftables")
     for host in HOSTS:
-        machines.pull_the_plug(host)
+        machines.kill_host(host)
     for host in HOSTS:
-        machines.power_on(host)
+        machines.start_host(host)
     operator.done("start")
     cluster.assert_whole()
     for action in ("reload", "restart", "stop"):

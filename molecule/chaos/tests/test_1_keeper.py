@@ -32,8 +32,8 @@ def disconnect_node(stack: contextlib.ExitStack, machines: Machines, _cluster: C
     stack.enter_context(machines.cut_off("db3"))
 
 
-def power_off_node(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
-    stack.enter_context(machines.without_power("db1"))
+def kill_host_of_node(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
+    stack.enter_context(machines.host_killed("db1"))
 
 
 def kill_two_nodes(stack: contextlib.ExitStack, machines: Machines, _cluster: Cluster) -> None:
@@ -42,10 +42,10 @@ def kill_two_nodes(stack: contextlib.ExitStack, machines: Machines, _cluster: Cl
     stack.enter_context(machines.killed("db3", "horaedb"))
 
 
-def kill_node_and_power_off_leader(stack: contextlib.ExitStack, machines: Machines, cluster: Cluster) -> None:
+def kill_node_and_host_of_leader(stack: contextlib.ExitStack, machines: Machines, cluster: Cluster) -> None:
     leader = cluster.leader()
     stack.enter_context(machines.killed("db1", "horaedb"))
-    stack.enter_context(machines.without_power(leader))
+    stack.enter_context(machines.host_killed(leader))
 
 
 def request_error(cluster: Cluster, hosts: Iterable[str]) -> str | None:
@@ -61,10 +61,10 @@ def request_error(cluster: Cluster, hosts: Iterable[str]) -> str | None:
 # has never received a heartbeat from that node and can't forget it.
 FAULTS: dict[str, tuple[Fault, set[str]]] = {
     "SIGKILL of a data node": (kill_node, {"db1"}),
-    "simultaneous failure of the leader's host and a data node": (kill_node_and_power_off_leader, set()),
+    "simultaneous failure of the leader's host and a data node": (kill_node_and_host_of_leader, set()),
     "SIGSTOP of a data node": (freeze_node, {"db2"}),
     "network outage of a data node": (disconnect_node, {"db3"}),
-    "power failure of a data node": (power_off_node, {"db1"}),
+    "kill of a data node's host": (kill_host_of_node, {"db1"}),
     "SIGKILL of two data nodes within 3 s": (kill_two_nodes, {"db2", "db3"}),
 }
 

@@ -139,7 +139,7 @@ def test_metadata_is_restored_on_fewer_members_while_a_host_is_dead(operator: Op
     survivors: dict[str, Any] = {"groups": {"horaemeta": ["meta2", "meta3"]}}
     with load.phase("`restore.yml` on two members, the third host is dead, and `replace_member.yml`"):
         wipe(machines, ["meta2"])
-        with machines.without_power("meta1"):
+        with machines.host_killed("meta1"):
             operator.done("restore", **restore_from("newest"), **survivors)
             # Data nodes keep connecting to the dead member until they are restarted.
             operator.done("site", **survivors)

@@ -18,7 +18,7 @@ def test_two_members_that_return_after_a_restore_are_refused(
     view, dead_hosts = cluster.assert_whole(), ["meta1", "meta2"]
     survivors: dict[str, Any] = {"groups": {"horaemeta": ["meta3"]}}
     with load.phase("`restore.yml` on one member while two are down, then `replace_member.yml` after they return"):
-        with machines.without_power(dead_hosts[0]), machines.without_power(dead_hosts[1]):
+        with machines.host_killed(dead_hosts[0]), machines.host_killed(dead_hosts[1]):
             operator.done("restore", extra={"horaemeta_restore_from": "meta3"}, **survivors)
             operator.done("site", **survivors)
         until(lambda: None if agreed_leader(cluster) in dead_hosts else "the old members have no leader", 60)

@@ -39,8 +39,8 @@ def kill_at_every_task(inventory: Path, variables: Mapping[str, object], play: s
     return kills.at_every_task(start, play)
 
 
-class PowerFailures:
-    """Simulates a power failure of all hosts and the controller in every second run, by killing the modules on the hosts too."""
+class ModuleKills:
+    """In every second run, kills the modules on the hosts together with the controller."""
 
     def __init__(self, inventory: Path, on: Callable[[str], Any], hosts: Sequence[str]) -> None:
         self._inventory = inventory
@@ -81,11 +81,11 @@ def assert_complete(inventory: Path, cluster: Cluster, on: Callable[[str], Any],
 def test_a_deployment_killed_at_every_task_is_completed_by_the_next_run(inventory: Path, on: Callable[[str], Any]) -> None:
     """Remains of a killed run (a partial generation, a lock, a unit without a process) neither stop the next run nor count as complete."""
     cluster = Cluster.of(inventory)
-    power_failures = PowerFailures(inventory, on, [*cluster.members, *cluster.nodes])
-    killed = list(kills.at_every_task(power_failures.start))
-    print("%d modules killed; runs killed at:\n%s" % (power_failures.killed_modules, "\n".join(killed)))
+    module_kills = ModuleKills(inventory, on, [*cluster.members, *cluster.nodes])
+    killed = list(kills.at_every_task(module_kills.start))
+    print("%d modules killed; runs killed at:\n%s" % (module_kills.killed_modules, "\n".join(killed)))
     assert len(killed) >= 8, killed
-    assert power_failures.killed_modules >= 3, "too few modules were running during the simulated power failures"
+    assert module_kills.killed_modules >= 3, "too few modules were running at the kills"
     assert_complete(inventory, cluster, on, {})
 
 

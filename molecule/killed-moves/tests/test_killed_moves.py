@@ -82,13 +82,13 @@ def test_the_source_the_target_and_the_leader_are_killed(site, move, step):
 
 
 @pytest.mark.parametrize("victim", ["source", "target"])
-def test_a_host_loses_power_while_the_shard_is_closed(site, move, victim):
+def test_a_host_is_killed_while_the_shard_is_closed(site, move, victim):
     host = getattr(move, victim)
     with ThreadPoolExecutor(1) as pool:
         with paused_at(site.machines.on(move.target), "copy_the_rest") as wait_for_pause:
             run = pool.submit(site.operator.run, "rebalance", extra=move.extra)
             wait_for_pause()
-            site.machines.pull_the_plug(host)
-            site.machines.power_on(host)
+            site.machines.kill_host(host)
+            site.machines.start_host(host)
         assert run.result().rc != 0
     until(lambda: None if site.cluster.view().get(move.shard) == move.source else "the source doesn't have the shard", 30)

@@ -175,7 +175,7 @@ def test_a_dead_host_is_replaced_by_another(operator: Operator, cluster: Cluster
     on_spare: dict[str, Any] = {"hosts": {"meta3": {"ansible_host": spare}}}
     wider: dict[str, Any] = {"extra": {"horaemeta_replace": "spare"}, "groups": {"horaemeta": [*cluster.members, "spare"]}}
     operator.refused("replace_member", "--limit", "!meta3", extra={"horaemeta_replace": "meta3"}, expect=("horaemeta_replace=HOST", "meta1,meta2"))
-    with machines.without_power("meta3"):
+    with machines.host_killed("meta3"):
         # If one of four members is dead, none of the others may be missing.
         operator.refused("replace_member", "--limit", "!meta3", expect=("meta3 is down", "remove_member"), **wider)
         with load.phase("`replace_member.yml`, a new host replaces a dead host"):
@@ -205,7 +205,7 @@ def test_three_become_five_and_three_again(operator: Operator, cluster: Cluster,
         assert proxy < node, host
     assert operator.done("site", **five).changed == 0
     leader = wide.leader()
-    with machines.without_power(leader), machines.without_power(next(host for host in cluster.members if host != leader)):
+    with machines.host_killed(leader), machines.host_killed(next(host for host in cluster.members if host != leader)):
         until(lambda: None if agreed_leader(wide) not in (None, leader) else "the three remaining members have no leader", 30)
         load.assert_kept()
     assert wide.assert_whole(60) == view

@@ -21,6 +21,7 @@ ETCD, FSYNC = '{job="horaemeta",instance="m1"}', 'etcd_disk_wal_fsync_duration_s
 ROWS, ROWS_AGE = 'backup_timestamp_seconds{kind="rows",host="db1"}', 'backup_max_age_seconds{kind="rows"}'
 MOVE = {'shard_moving{shard="3",host="db1",target="db2"}': "1x90"}
 CERTIFICATE = 'certificate_expiry_timestamp_seconds{host="db1"}'
+DATA_KEEPER, PROTECTED = ('%s{job="horaedb-data-keeper",instance="db1"}' % name for name in ("up", "horaedb_data_keeper_protected"))
 # Name, series with one value a minute, the minute, and the alerts as `name host`. Time begins at 0. The prefix horaedb_cluster_ is omitted.
 CASES = [
     ("silent node", SILENT, 10, ["HoraeDBNodeSilent db1"]),
@@ -47,6 +48,11 @@ CASES = [
     ("active keeper", {**LEADER, 'horaedb_shard_keeper_state{state="watch"}': "1x9"}, 5, []),
     ("failing keeper", {**FAILURES, next(iter(FAILURES)): "0+1x20"}, 10, ["HoraeDBKeeperCannotAct m1"]),
     ("stopped proxy", {'up{job="horaedb-proxy",instance="db1"}': "0x9", 'up{job="other",instance="x"}': "0x9"}, 6, ["HoraeDBTargetDown db1"]),
+    ("dead data keeper", {DATA_KEEPER: "0x9"}, 6, ["HoraeDBNodeUnprotected db1"]),
+    ("failing data keeper", {DATA_KEEPER: "1x9", PROTECTED: "0x9"}, 3, ["HoraeDBNodeUnprotected db1"]),
+    ("working data keeper", {DATA_KEEPER: "1x9", PROTECTED: "1x9"}, 6, []),
+    ("data keeper of a silent node", {**SILENT, DATA_KEEPER: "0x9"}, 6, ["HoraeDBNodeSilent db1"]),
+    ("damaged table", {'horaedb_data_keeper_missing_files{instance="db1",table="cpu"}': "2x9"}, 1, ["HoraeDBTableDamaged db1"]),
     ("full etcd", {"etcd_mvcc_db_total_size_in_bytes" + ETCD: "9x9", "etcd_server_quota_backend_bytes" + ETCD: "10x9"}, 6, ["HoraeMetaDatabaseNearQuota m1"]),
     ("slow fsync", {FSYNC % "0.5": "0x20", FSYNC % "1": "0+9x20", FSYNC % "+Inf": "0+9x20"}, 15, ["HoraeMetaSlowFsync m1"]),
     ("fast fsync", {FSYNC % "0.5": "0+9x20", FSYNC % "1": "0+9x20", FSYNC % "+Inf": "0+9x20"}, 15, []),

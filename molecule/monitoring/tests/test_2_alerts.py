@@ -76,7 +76,7 @@ def test_a_hung_leader(site, webhook):
 
 
 def test_a_monitoring_host_that_is_down_is_reported_and_blocks_nothing(site):
-    with site.machines.without_power(SERVER):
+    with site.machines.host_killed(SERVER):
         assert "mon1: its Prometheus doesn't answer" in site.done("status").output
         run = site.refused("site", expect=(SERVER, "UNREACHABLE"))
         assert "Success: " in run.output and Keys(site.cluster).lock() is None

@@ -111,7 +111,7 @@ def test_a_dead_host_is_reported_and_can_be_excluded(operator: Operator, cluster
     """status.yml works although the host through which it reads the cluster is dead, and site.yml works without that host."""
     # If the leader died, status.yml could run during the election and correctly report no leader.
     cluster.move_leader("meta2")
-    with machines.without_power("meta1"):
+    with machines.host_killed("meta1"):
         run = operator.run("status")
         operator.done("site", "--limit", "!meta1")
     assert run.rc != 0 and run.recap["meta1"]["unreachable"] == 1, run.output

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 from lab import releases
 from tests.support import certificate, playbook, traffic
@@ -26,6 +28,7 @@ INPUTS = {
     "0.4.0": ({"horae_registry_username": "tester", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
     "0.5.0": ({"horaedb_cluster_registry_username": "tester"}, {"horaedb_cluster_unchecked_downloads": True}),
     "0.5.0-access": ({"horaedb_users": dict([LOGIN]), "horaedb_cluster_firewall": True}, {}),
+    "0.6.0": ({}, {}),
 }
 # The units of 0.4.0 differ from today's, so its clusters need site.yml first.
 PLAYBOOKS = dict.fromkeys(INPUTS, ("playbooks/restart.yml", "playbooks/backup.yml", "site.yml")) | {
@@ -33,11 +36,12 @@ PLAYBOOKS = dict.fromkeys(INPUTS, ("playbooks/restart.yml", "playbooks/backup.ym
 }
 
 
-def test_clusters_of_earlier_releases_can_be_operated(inventory: Path, tmp_path: Path) -> None:
+def test_clusters_of_earlier_releases_can_be_operated(inventory: Path, tmp_path: Path, on: Callable[[str], Any]) -> None:
     """The variables, inputs and files on the hosts of each earlier release are still supported."""
     with traffic.logged_in(*LOGIN), ThreadPoolExecutor() as pool:
         for release in [pool.submit(operate, version, inventory, tmp_path / version) for version in releases.COMMITS]:
             release.result()
+    assert all(on(host).service("horaedb-data-keeper").is_running for host in hostvars(inventory))
 
 
 def operate(version: str, inventory: Path, folder: Path) -> None:

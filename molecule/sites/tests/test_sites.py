@@ -65,8 +65,8 @@ def test_a_data_node_reboots_while_the_name_of_a_member_does_not_resolve(cluster
     unknown = next(member for member in cluster.members if member != cluster.leader())
     add_names(node, {member: address for member, address in cluster.members.items() if member != unknown})
     with load.phase("reboot of a data node that can't resolve one member"):
-        machines.pull_the_plug("db1")
-        machines.power_on("db1")
+        machines.kill_host("db1")
+        machines.start_host("db1")
         assert cluster.assert_whole(90) == before
     assert [member for member in cluster.members if node.run("getent hosts %s", member).rc != 0] == [unknown]
     load.assert_kept()

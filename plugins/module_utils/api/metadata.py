@@ -56,6 +56,8 @@ def fields(value: bytes) -> Iterator[Tuple[int, Union[int, bytes]]]:
         while offset < len(value):
             tag, offset = varint(value, offset)
             number, offset = varint(value, offset)
+            if tag < 8 or (tag & 7 == 2 and offset + number > len(value)):
+                raise ValueError("the message is incomplete")
             if tag & 7 == 0:
                 yield tag >> 3, number
             elif tag & 7 == 2:

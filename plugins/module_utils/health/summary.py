@@ -31,6 +31,7 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
     nodes = {n.host: observation.node(n.host) or NodeStatus(n.host) for n in topology.nodes}
     downtimes = observation.cluster.downtimes if observation.cluster else {}
     serving = [node for node in topology.nodes if checks.node_problem(topology, observation, node.host) is None]
+    lacking = {host: [shard for shard in shards[host] if (node.shards or {}).get(shard) != READY] for host, node in nodes.items()}
     return {
         "cluster": topology.cluster,
         "topology_type": entry.topology_type if entry else topology.topology_type,
@@ -54,9 +55,9 @@ def summary(topology: Topology, observation: Observation) -> Dict[str, Any]:
             n.host: {
                 "name": n.name,
                 "address": n.http.url,
-                "healthy": n in serving,
+                "healthy": n in serving and not lacking[n.host],
                 "shards": list(shards[n.host]),
-                "lacks": [shard for shard in shards[n.host] if (nodes[n.host].shards or {}).get(shard) != READY],
+                "lacks": lacking[n.host],
                 "version": nodes[n.host].version,
                 "downtime": str(downtimes[n.host]) if n.host in downtimes else None,
             }

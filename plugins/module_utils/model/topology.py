@@ -61,6 +61,11 @@ class Member:
     former_client_url: str
 
     @property
+    def data_folders(self) -> Tuple[str, ...]:
+        """The folders that the first start creates. If one is missing later, so is its disk."""
+        return (self.data_dir + "/etcd",)
+
+    @property
     def api(self) -> Place:
         """HoraeMeta's HTTP API, which listens on every interface, whatever `addr` contains."""
         return Place.at(self.address, self.http_port, self.former_http_port)
@@ -110,6 +115,12 @@ class Node:
     former_meta_addr: str
     # `server.auth.source` if authentication is on; otherwise empty.
     users_file: str = ""
+    has_data_keeper: bool = False
+
+    @property
+    def data_folders(self) -> Tuple[str, ...]:
+        """As in Member. Remote storage has none."""
+        return tuple("%s/%s" % (parent, name) for parent, name in ((self.wal_dir, "manifest"), (self.store_dir, "store")) if parent)
 
     @property
     def name(self) -> str:

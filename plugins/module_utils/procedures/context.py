@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, TypeVar, cast
+from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, TypeVar, Union, cast
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -198,6 +198,14 @@ class Daemon:
                 result = machine.run(command)
                 if result.rc != 0:
                     raise ProcedureFailed("the directories in %s can't be created: %s. Check the disk." % (definition, result.output), "disk.directories")
+
+    def allow_empty_start(self, process: Union[Member, Node]) -> None:
+        """Create the folders without which the unit refuses to start (plugin_utils/render/data_protection.py)."""
+        for folder in process.data_folders:
+            if self._context.machine.stat(folder) is None and self._context.may_change():
+                result = self._context.machine.run(["install", "-d", "-m", "0700", "-o", process.user, "-g", process.user, folder])
+                if result.rc != 0:
+                    raise ProcedureFailed("%s can't be created: %s. Check the disk." % (folder, result.output), "disk.directories")
 
     def check_start(self) -> None:
         """Refuse a used port or a full disk, without starting anything."""

@@ -58,16 +58,19 @@ def return_member(context: Context) -> None:
     context.wait_until_healthy(scope=verify.MEMBERS)
 
 
-def return_data_node(context: Context, data_changed: bool = False, renamed: bool = False, forget_tables: bool = False) -> None:
+def return_data_node(context: Context, data_changed: bool = False, renamed: bool = False, forget_tables: bool = False, disk_lost: bool = False) -> None:
     """Start the data node, unless a reboot has done so. Other problems of the cluster don't prevent this, because no playbook fixes them in a downtime.
 
     data_changed: its data may be older than before. renamed: it may have a new address or gRPC port. forget_tables: see reconcile_tables.
+    disk_lost: its directories may be empty.
     """
     topology = context.topology
     context.renew_lock("bring the data node on %s back" % context.host)
     shards = mapped_shards(context) if topology.static else []
     if topology.meta_endpoint == "proxy" and len(topology.members) > 1:
         context.proxy.restart()  # HoraeDB's staged generation may use its new port
+    if disk_lost or forget_tables:
+        context.horaedb.allow_empty_start(context.node)
     if topology.static and not data_changed:
         context.horaedb.start(ready=context.serves(shards))
     else:

@@ -24,6 +24,7 @@ def join_member(context: Context) -> None:
         empty_data_directory(context)  # first, because later the directory has the learner's data
         if context.may_change():
             membership.join()
+    context.horaemeta.allow_empty_start(context.member)
     context.horaemeta.start(ready=None)
     if context.may_change():
         membership.promote(context.horaemeta.limits["ready_timeout"])

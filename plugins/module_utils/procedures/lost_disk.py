@@ -12,8 +12,8 @@ from itertools import takewhile
 from typing import Any, Dict, List, Mapping, NoReturn
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
+from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import settled
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.summary import summary
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restore_moves import tables_missing_in_copy
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
@@ -77,7 +77,7 @@ def _is_done(context: Context, step: str) -> bool:
             "horaedb.cluster.downtime -e horaedb_downtime=end --limit %s. But if its disk was empty when HoraeDB started, for example after a reboot, stop "
             "HoraeDB and run the same command again: systemctl stop horaedb" % (host, host),
         )
-    if not summary(context.topology, state)["nodes"][host]["healthy"]:
+    if checks.node_problem(context.topology, state, host) is not None:
         return False
     remedy = "If the node has lost its disk, run `systemctl stop horaedb` there and repeat this command"
     # With the lock, the playbook has already decided to replace the data.

@@ -21,8 +21,8 @@ def reconcile_tables(context: Context, forget_tables: bool = False, metadata_age
     if tables:
         context.changed = True
         context.messages.append(
-            "Removed from HoraeMeta, because %s has no data of them: %s. They were dropped after the metadata was saved, or created after the data was copied"
-            % (context.host, ", ".join(tables))
+            "Removed from HoraeMeta, because %s has no data of them: %s. They were dropped after the metadata was saved, or created after the data was copied, "
+            "or a power cut interrupted their CREATE or DROP" % (context.host, ", ".join(tables))
         )
     if needs_restart and not context.check_mode:
         context.horaedb.restart_unchanged(protection=context.shard_protection(silent_after=SILENT_AFTER))

@@ -46,7 +46,7 @@ def _other_procedures() -> List[Callable[..., Any]]:
     )
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.newer_tables import list_newer_tables, read_logged_tables
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.reconcile_tables import reconcile_tables
-    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.remove_data import remove_data
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.remove_data import remove_data, remove_kept_files
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.repair_shards import (
         plan_repair,
         restart_for_repair,
@@ -59,7 +59,7 @@ def _other_procedures() -> List[Callable[..., Any]]:
         *(take_data_node_out, take_member_out, return_member, return_data_node),
         *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member),
         *(plan_repair, restart_for_repair, restore_shards, read_logged_tables, list_newer_tables),
-        *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data, configure_selinux),
+        *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data, remove_kept_files, configure_selinux),
         *(rebalance.check_request, rebalance.measure_shards, rebalance.plan_moves, rebalance.find_programs, rebalance.assert_empty),
         *(move_shard.begin_move, move_shard.offer_shard, move_shard.copy_shard, move_shard.switch_shard, move_shard.end_move),
         *(restore_moves.read_move_notes, restore_moves.locate_moved_shards, restore_moves.follow_moves, restore_moves.release_moved_shards),

@@ -10,6 +10,7 @@ import errno
 import os
 from typing import Sequence
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.kept import folders_in
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.accounts import remove_account
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
 
@@ -28,6 +29,14 @@ def remove_data(context: Context, paths: Sequence[str], user: str, confirmed: bo
             kept = [*kept, "the account " + user]
     if kept:
         context.messages.append("Kept on %s, because the collection didn't create it: %s." % (context.host, ", ".join(kept)))
+
+
+def remove_kept_files(context: Context) -> None:
+    """Delete the files of a data keeper that was disabled."""
+    for folder in folders_in(context.data_dirs):
+        context.changed = True
+        if context.may_change():
+            _delete(folder)
 
 
 def _delete(path: str) -> None:

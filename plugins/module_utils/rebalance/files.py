@@ -22,9 +22,9 @@ from typing import Dict, Iterable, Iterator, List, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import TableEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT, LOGS
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 
-LOGS = ("wal", "manifest")
 # The folder beside the logs for incomplete copies. HoraeDB only opens folders with a number as their name.
 STAGED = "incoming"
 # In the data directory. Unlike etcd's records, the notes are still true after a restore of older metadata.
@@ -131,11 +131,17 @@ class ShardFiles:
 
     def remove(self) -> None:
         """Delete the shard's files. An empty file takes the place of each log, so that HoraeDB can't open the shard here without its data."""
-        for path in (*self.stored, *(part.destination for part in self._staged), *self.logs):
+        # The manifest goes before the SST files, or an interruption would leave tables that look damaged.
+        for path in (*(part.destination for part in self._staged), *self.logs):
             _remove(path)
         for log in self.logs:
             os.close(os.open(log, os.O_CREAT | os.O_EXCL, 0o644))
             sync_path(os.path.dirname(log))
+        for path in reversed(self.stored):
+            _remove(path)
+        for part in (*self.rows, *self.state):
+            for folder in part.folders:  # the data keeper may be deleting them too
+                shutil.rmtree(os.path.join(self._roots[part.root], KEPT, folder), ignore_errors=True)
 
     def unblock(self) -> None:
         for log in filter(os.path.isfile, self.logs):

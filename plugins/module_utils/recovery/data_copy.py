@@ -24,6 +24,7 @@ from typing import IO, Dict, Iterator, List, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
 DIGEST = ".sha256"
@@ -94,7 +95,7 @@ def hold(paths: Sequence[str]) -> bool:
             os.makedirs(kept, mode=0o700)
             for name in entries(path):
                 source, copy = os.path.join(path, name), os.path.join(kept, name)
-                shutil.copytree(source, copy, copy_function=_keep) if os.path.isdir(source) else _keep(source, copy)
+                shutil.copytree(source, copy, ignore=shutil.ignore_patterns(KEPT), copy_function=_keep) if os.path.isdir(source) else _keep(source, copy)
     except OSError:
         release(paths)
         return False
@@ -221,7 +222,8 @@ def restore(archive: str, paths: Sequence[str], user: str, time: str) -> str:
 
 
 def _exclude_options(paths: Sequence[str]) -> Iterator[str]:
-    """Exclude files of the file system and of this module, and data that a restore has replaced."""
+    """Exclude files of the file system, of the data keeper and of this module, and data that a restore has replaced."""
+    yield "--exclude=" + KEPT
     yield "--anchored"
     for path in paths:
         yield from ("--exclude=%s/%s" % (path.lstrip("/"), name) for name in (*OWN, REPLACED + "*"))
@@ -270,13 +272,14 @@ def entries(path: str) -> List[str]:
 
 
 def files(path: str) -> Iterator[Tuple[str, str]]:
-    """Yield the relative and the full path of each file. A link counts as a file."""
+    """Yield the relative and the full path of each file, except the data keeper's. A link counts as a file."""
     for entry in entries(path):
         top = os.path.join(path, entry)
         if os.path.islink(top) or os.path.isfile(top):
             yield entry, top
             continue
-        for parent, _folders, names in os.walk(top):
+        for parent, folders, names in os.walk(top):
+            folders[:] = [name for name in folders if name != KEPT]
             for name in names:
                 file = os.path.join(parent, name)
                 yield os.path.relpath(file, path), file

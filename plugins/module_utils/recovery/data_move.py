@@ -22,6 +22,7 @@ from typing import List, Sequence, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of, sha256_of_stream
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import kept
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.data_copy import FINISHED, entries, files
 
@@ -75,6 +76,7 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
         mark_unfinished(target)
         _remove_unfinished(source, target)
         _copy_finished(source, target)
+        kept.remove_spare_links(source)  # cp would copy each SST file again
         names = [os.path.join(source, name) for name in entries(source)]
         # --update skips the files that are already there.
         copy = ["cp", "--archive", "--reflink=auto", "--update", "--target-directory=" + target, *names]
@@ -104,6 +106,8 @@ def mark_unfinished(target: str) -> None:
 
 def _remove_unfinished(source: str, target: str) -> None:
     """Delete the files of an interrupted run, except complete copies of files that still exist."""
+    for folder in kept.folders_in([target]):
+        shutil.rmtree(folder)
     for name, file in list(files(target)):
         if name != FILLING and not (name.endswith(FINISHED) and _is_verified_copy(file, os.path.join(source, name))):
             os.unlink(file)

@@ -4,32 +4,27 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Find the former data nodes of forgotten shards without an assignment record: from the nodes' reports and the files on their disks.
 
-The local WAL has two logs, `wal` and `manifest`, each with one directory for a shard, named by its number. In HoraeDB these
-directories have files `seg_<n>` of a fixed length: a header, then records, then zeros. HoraeDB creates one for every shard
-that it opens, so an empty segment proves nothing. (Layout of the directories and segments: from the sources of
-apache/horaedb, src/wal/src/local_storage_impl, not measured.)
+HoraeDB creates a segment for every shard that it opens, so an empty segment proves nothing.
 """
 
 from __future__ import annotations
 
 import os
-import re
 import stat
 from dataclasses import dataclass
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Client
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import LOGS, NUMBER, SEGMENT
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import HEADER
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import READY, Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair.plan import shards_are, shards_text
 
-LOGS = ("wal", "manifest")
-SEGMENT = re.compile(r"seg_(\d+)$")
-# Length of the header: the version, then b"HoraeDBWAL". The first record follows, and is longer than its 29 bytes of numbers.
-HEADER = 11
+# Bytes after the header in which the first record begins.
 RECORD = 4096
 
 # Inventory host -> shards with files on its disk.
@@ -78,7 +73,7 @@ def _scan_logs(folder: str) -> Dict[int, List[str]]:
         for name in sorted(os.listdir(parent)) if log in os.listdir(folder) else ():
             path = os.path.join(parent, name)
             # Not str.isdigit(), which accepts other scripts' digits. HoraeDB writes no leading zeros.
-            numbered = re.match(r"(0|[1-9][0-9]*)$", name) and stat.S_ISDIR(os.stat(path).st_mode)
+            numbered = NUMBER.fullmatch(name) and stat.S_ISDIR(os.stat(path).st_mode)
             if numbered and any(_has_data(os.path.join(path, entry)) for entry in os.listdir(path)):
                 directories.setdefault(int(name), []).append(path)
     return directories
@@ -89,12 +84,12 @@ def _has_data(path: str) -> bool:
     file_stat = os.stat(path)
     if not stat.S_ISREG(file_stat.st_mode) or not file_stat.st_size:
         return False
-    segment = SEGMENT.match(os.path.basename(path))
+    segment = SEGMENT.fullmatch(os.path.basename(path))
     if segment is None or int(segment.group(1)):
         # HoraeDB creates a second segment only when the first one is full.
         return True
     with open(path, "rb") as stream:
-        stream.seek(HEADER)
+        stream.seek(len(HEADER))
         return any(stream.read(RECORD))
 
 

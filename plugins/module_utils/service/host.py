@@ -110,6 +110,11 @@ def refuse_an_orphan(host: Host, layout: Layout) -> None:
         raise Refused("%s isn't restarted, because the run that requested the restart has ended" % layout.service)
 
 
+def _replace(source: str, path: str) -> None:
+    os.replace(source, path)
+    atomic_write.sync_path(os.path.dirname(path))
+
+
 class TargetHost:
     """The real host, based on an AnsibleModule."""
 
@@ -197,7 +202,7 @@ class TargetHost:
         temporary = atomic_write.beside(path)
         self.remove(temporary)
         os.link(source, temporary)
-        self.rename(temporary, path)
+        _replace(temporary, path)
 
     def own(self, path: str, mode: int, group: str) -> None:
         self._attributes(path, path, mode, group)
@@ -206,11 +211,10 @@ class TargetHost:
         temporary = atomic_write.beside(path)
         self.remove(temporary)
         os.symlink(target, temporary)
-        self.rename(temporary, path)
+        _replace(temporary, path)
 
     def rename(self, source: str, path: str) -> None:
-        os.rename(source, path)
-        atomic_write.sync_path(os.path.dirname(path))
+        _replace(source, path)
 
     def remove(self, path: str) -> None:
         if os.path.isdir(path) and not os.path.islink(path):

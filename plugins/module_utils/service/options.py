@@ -70,7 +70,7 @@ def argument_spec() -> Dict[str, Any]:
             apply={"type": "str", "choices": ["none", "sysusers", "tmpfiles"], "default": "none"},
         ),
         "links": list_of(path=required_path, target=required),
-        "state": {"type": "str", "choices": ["staged", "started", "restarted", "rerun", "stopped", "absent"], "default": "started"},
+        "state": {"type": "str", "choices": ["staged", "started", "restarted", "attached", "rerun", "stopped", "absent"], "default": "started"},
         "force": {"type": "bool", "default": False},
         "downgrade": {"type": "bool", "default": False},
         "ready": {"type": "dict"},

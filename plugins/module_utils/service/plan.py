@@ -24,8 +24,10 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec impor
 STAGED = "staged"
 STARTED = "started"
 RESTARTED = "restarted"
+# For a unit that only runs while another one does, so that nothing can be awaited.
+ATTACHED = "attached"
 # The states that install a generation.
-INSTALLING = (STAGED, STARTED, RESTARTED)
+INSTALLING = (STAGED, STARTED, RESTARTED, ATTACHED)
 
 # Stands for the generation of a process that was started before this collection replaced its unit.
 FOREIGN = "unknown"
@@ -192,8 +194,11 @@ def _service_steps(desired: Desired, host_state: ServiceFacts, state: str, force
     enable = [] if service.enabled else [Step(StepKind.ENABLE, "enable %s" % desired.layout.service)]
     reload = [Step(StepKind.RELOAD, "reload systemd")]
     ready = [Step(StepKind.WAIT_UNTIL_READY, "wait until %s is ready" % desired.name), Step(StepKind.MAKE_CURRENT, "make %s current" % generation)]
-    in_place = switch + enable + (reload if switch or enable else [])
+    drop_ins = [damage for damage in host_state.outside if damage.name.startswith(desired.layout.unit + ".d/")]
+    in_place = switch + enable + (reload if switch or enable or drop_ins else [])
 
+    if state == ATTACHED and (not service.up or is_stale(desired, host_state)):
+        return in_place + [Step(StepKind.RESTART, "start %s" % desired.layout.service, "start"), ready[-1]]
     if not service.up:
         return in_place + [Step(StepKind.RESTART, "start %s" % desired.layout.service, "start")] + ready
     if is_stale(desired, host_state) or (force and state == RESTARTED):
@@ -203,7 +208,7 @@ def _service_steps(desired: Desired, host_state: ServiceFacts, state: str, force
         if service.running == generation or generation_of(host_state.unit) == generation:
             return in_place
         select = Step(StepKind.LINK_STAGED, "stage %s for the next restart; the process is left alone" % generation, generation)
-        return enable + (reload if enable else []) + ([] if host_state.staged == generation else [select])
+        return enable + (reload if enable or drop_ins else []) + ([] if host_state.staged == generation else [select])
     if host_state.current != generation:
         return in_place + ready
     unselect = [] if host_state.staged is None else [Step(StepKind.UNLINK_STAGED, "drop the staged generation %s" % host_state.staged)]

@@ -12,10 +12,11 @@ from typing import Any, Callable, Collection, Dict, List, Mapping, Optional, Seq
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards, write_read_test
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.checks import Problem
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation, shards_by_host
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure, keeper_delay
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
@@ -179,6 +180,15 @@ def write_and_read(topology: Topology, timeout: float, interval: float, login: O
     if waited.missing is not None:
         raise Failed("%s, even after waiting %.0f s" % (heading, waited.elapsed), [waited.missing, *test.notes])
     return Tested(tuple(test.notes), waited.elapsed)
+
+
+def refuse_damage(topology: Topology, observation: Observation, damaged: Mapping[str, Sequence[Mapping[str, Any]]]) -> None:
+    """Raise Failed if a data node serves a table whose files are missing. damaged: by host."""
+    shards = shards_by_host(topology, observation)
+    served = {host: damage.in_shards(tables, shards[host]) for host, tables in damaged.items()}
+    problems = ["%s. %s" % (damage.describe(host, tables), damage.REMEDY) for host, tables in served.items() if tables]
+    if problems:
+        raise Failed("cluster %s runs, but has damaged tables" % topology.cluster, problems)
 
 
 def assignment_of(topology: Topology, observation: Observation) -> Assignment:

@@ -180,9 +180,9 @@ def _meta_addresses(endpoint: str, proxy_port: int, members: Sequence[Member]) -
     return _MetaAddresses((direct if endpoint in ("proxy", "direct") else endpoint) or UNKNOWN, ["%s:%d" % (m.address, m.client_port) for m in members])
 
 
-def _has_keeper(values: Vars) -> bool:
+def _is_true(values: Vars, name: str) -> bool:
     # Same conversion as the filter `bool`, which the role uses.
-    return str(values.get("shard_keeper_enabled", False)).lower() in ("true", "yes", "on", "1")
+    return str(values.get(name, False)).lower() in ("true", "yes", "on", "1")
 
 
 def _keys(daemon: str, read: _Reader, resolve: _EffectiveValue, values: Vars, derived: Vars) -> Dict[str, Any]:
@@ -226,7 +226,7 @@ def _member(host: str, values: Vars, node_count: int, findings: List[Finding], o
         client_url=client_url,
         peer_url=peer_url,
         directories=_directories(read, values),
-        keeper_port=read.port(values.get("shard_keeper_port"), "shard_keeper_port") if _has_keeper(values) else 0,
+        keeper_port=read.port(values.get("shard_keeper_port"), "shard_keeper_port") if _is_true(values, "shard_keeper_enabled") else 0,
         user=read.text(values.get("horaemeta_user"), "horaemeta_user"),
         # Preflight adds the values of the running daemons.
         former_http_port=0,
@@ -275,6 +275,7 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _Meta
         former_name="",
         former_meta_addr="",
         users_file=str(resolve("server.auth.source", "", USERS_FILE, "")[0] or "") if has_users else "",
+        has_data_keeper=wal == "Local" and _is_true(values, "horaedb_data_keeper_enabled"),
         # The file contains the address that the endpoint setting stands for.
         **_keys("horaedb", read, resolve, {**values, "horaedb_meta_endpoint": addresses.meta_addr}, derived),
     )

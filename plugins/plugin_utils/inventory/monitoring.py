@@ -24,6 +24,7 @@ CLUSTER_DEFAULTS: Mapping[str, Any] = {
     "node_exporter": True,
     "node_exporter_port": 12390,
     "proxy_port": 12391,
+    "data_keeper_port": 12392,
     "snapshot_hours": 168,
     "backup_hours": 168,
 }
@@ -69,10 +70,12 @@ class Monitoring:
 
     def exporter_ports(self, topology: Topology, host: str) -> dict[str, int]:
         """Return the ports that only the monitoring needs on a host, by Prometheus job."""
-        member, has_proxy = topology.member(host), topology.node(host) and topology.meta_endpoint == "proxy" and len(topology.members) > 1
+        member, node = topology.member(host), topology.node(host)
+        has_proxy = node and topology.meta_endpoint == "proxy" and len(topology.members) > 1
         ports = {
             "horaedb-keeper": member.keeper_port if member else 0,
             "horaedb-proxy": int(self.value("proxy_port")) if has_proxy else 0,
+            "horaedb-data-keeper": int(self.value("data_keeper_port")) if node and node.has_data_keeper else 0,
             "horaedb-host": int(self.value("node_exporter_port")) if boolean(self.value("node_exporter")) else 0,
         }
         return {job: port for job, port in ports.items() if port}

@@ -15,7 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 
 # daemon -> variable with the registered result of the module `daemon`
-_DAEMONS = {"horaemeta": "horaemeta_result", "horaedb": "horaedb_result", "meta_proxy": "meta_proxy_result", "shard_keeper": "shard_keeper_result"}
+_DAEMONS = {name: name + "_result" for name in ("horaemeta", "horaedb", "meta_proxy", "shard_keeper", "horaedb_data_keeper")}
 # Former name of a registered result -> current name. Playbooks pass these names to filters.
 _FORMER_NAMES = {
     "__horaemeta": "horaemeta_result",

@@ -16,9 +16,11 @@ from typing import Any
 
 from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import STATE
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import data_protection
 
 
 class RunState:
@@ -65,6 +67,22 @@ class RunState:
     def data_dirs(self) -> list[str]:
         node = self.node()
         return list(dict.fromkeys(filter(None, (node["data_dir"], node["store_dir"], node["wal_dir"]))))
+
+    def drop_in(self, daemon: str) -> list[dict[str, str]]:
+        """The drop-in of this host's `horaemeta` or `horaedb`."""
+        model, host = Topology.from_dict(self.topology()), self._variables["inventory_hostname"]
+        process = model.node(host) if daemon == "horaedb" else model.member(host)
+        return [data_protection.drop_in(process)] if process and process.data_folders else []
+
+    def data_keeper(self, python: str, private_users: bool) -> dict[str, Any]:
+        """The options of the module `daemon` for this host's data keeper."""
+        host = self._variables["inventory_hostname"]
+        node = next(node for node in Topology.from_dict(self.topology()).nodes if node.host == host)
+        port = self.preflight.get("monitoring", {}).get("ports", {}).get(host, {}).get("horaedb-data-keeper", 0)
+        return data_protection.data_keeper(node, {"python": str(python), "private_users": private_users, "port": port})
+
+    def local_wal_hosts(self) -> list[str]:
+        return [node["host"] for node in json.loads(self.topology())["nodes"] if node["wal"] == "Local"]
 
     def has_proxies(self) -> bool:
         topology = json.loads(self.topology())

@@ -17,6 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import plan
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     connection_rules,
+    disk_rules,
     host_state,
     live_rules,
     model_rules,
@@ -75,6 +76,10 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
         # Empty members are the reason for a restore, and run_rules.restore checks missing hosts.
         findings = [finding for finding in findings if finding.rule not in (live_rules.members_lost.id, live_rules.hosts_left_out.id)]
         findings += run_rules.restore(topology, observed, this_run.hosts)
+    returned["empty_nodes"] = [host for finding in findings if finding.rule == disk_rules.node_empty.id for host in finding.hosts]
+    # These operations start no daemon, or they are the remedy.
+    excused = topology.hosts if args["only_stops"] or args["restore"] or args["replaced"] else args["downtimes"]
+    findings = [finding for finding in findings if finding.rule not in (disk_rules.node_empty.id, disk_rules.member_disk.id) or finding.hosts[0] not in excused]
     if args["deploy"]:
         findings += run_rules.forks(topology, observed, this_run.forks)
         findings += run_rules.serial(topology, observed, this_run.starting, this_run.waiting)
@@ -91,7 +96,7 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
     returned["new_hosts"] = host_state.new_hosts(topology, states)
     returned["start_over"] = {}
     if args["start_over"] and live_rules.never_succeeded(topology, observed, states):
-        kept = [finding for finding in findings if finding.rule not in live_rules.FROM_BEFORE]
+        kept = [finding for finding in findings if finding.rule not in (*live_rules.FROM_BEFORE, disk_rules.node_empty.id, disk_rules.member_disk.id)]
         returned["start_over"] = running_rules.data_directories(topology, states) if len(kept) < len(findings) else {}
         findings = kept
     # Without --limit, an unchecked host belongs to another play. The role preflight checks it next.

@@ -16,11 +16,14 @@ from collections.abc import Sequence
 from typing import Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import places as firewall_places
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MARK
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import places as takeover_places
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.paths import unfit_character
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.data_protection import was_used_command
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Change, values_of_keys
 
-# `held` prints yes for the first path that contains a non-empty file or can't be read. Caches, traces and replaced data don't count.
+# `held` prints yes for the first path that contains a non-empty file or can't be read. Caches, traces, kept links and replaced data don't count.
 # `runs` prints the settings of the running daemon, from its generation, which may differ from the one on disk. For a stopped daemon they come from its
 # unit, if they lead to its data. Without data the daemon was never in use and everything may change. Only these keys leave the host; others may be secret.
 #
@@ -54,7 +57,7 @@ first() {
 }
 held() {
   for path in "$@"; do
-    found=$(find -H "$path" -mindepth 1 \\( -name cache -o -name sst_cache -o -name tracing -o -name 'replaced-*' \\) -prune -o \\
+    found=$(find -H "$path" -mindepth 1 \\( -name cache -o -name sst_cache -o -name tracing -o -name .kept -o -name 'replaced-*' \\) -prune -o \\
       -type f -size +0 -print -quit 2>/dev/null) ||
       [ ! -d "$path" ] || found=unreadable
     [ -n "$found" ] && { echo yes; return; }
@@ -258,6 +261,18 @@ def script(
     }
     try_packages = _PACKAGES % {"packages": shlex.join(word for package in packages for word in package)} if packages else ""
     return "shown=''" + runs_script() + _SCRIPT % parameters + try_packages
+
+
+def folders_script(topology: Topology, host: str) -> str:
+    """Return the part that prints the daemons' missing data folders. host_state.missing_folders_of() reads its output."""
+    return "".join(
+        "[ -d %s ] || { %s && used=yes || used=no; echo absent $used %s; }\n" % (folder, was_used_command(daemon, root, folder), folder)
+        for daemon, process in (("horaemeta", topology.member(host)), ("horaedb", topology.node(host)))
+        if process
+        for root in [process.directories[daemon + "_install_dir"]]
+        for folder in process.data_folders
+        if not unfit_character(root + folder)
+    )
 
 
 def runs_script() -> str:

@@ -58,6 +58,8 @@ class HostState:
     # An interrupted takeover has left a former daemon. With `is_taken_over`, this run replaces it, and `runs` has its directories.
     has_unfinished_takeover: bool = False
     is_taken_over: bool = False
+    # Missing data folder -> whether its daemon has been ready with it.
+    missing_folders: Mapping[str, bool] = field(default_factory=dict)
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))
@@ -92,9 +94,15 @@ def parse(host: str, stdout: str) -> HostState:
         packages=dict(_package(line) for line in lines if line.startswith("package ")),
         access=access_of(stdout),
         links=dict(_link(line) for line in lines if line.startswith("link ")),
+        missing_folders=missing_folders_of(stdout),
         has_unfinished_takeover="takeover" in pairs,
         installed=[line.split()[1] for line in lines if line.startswith("installed ")],
     )
+
+
+def missing_folders_of(stdout: str) -> Dict[str, bool]:
+    """Return HostState.missing_folders."""
+    return {folder: used == "yes" for used, folder in re.findall(r"^absent (yes|no) (\S+)", stdout, re.MULTILINE)}
 
 
 def access_of(stdout: str) -> List[str]:

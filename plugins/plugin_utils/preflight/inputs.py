@@ -37,6 +37,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_monitoring_node_exporter": {"type": "bool", "description": "False: install no node exporter, and have no alert for disks."},
     "horaedb_monitoring_node_exporter_port": {"type": "int", "description": "The port of the node exporter, 12390 by default."},
     "horaedb_monitoring_proxy_port": {"type": "int", "description": "The port of haproxy's metrics, 12391 by default."},
+    "horaedb_monitoring_data_keeper_port": {"type": "int", "description": "The port of the data keeper's metrics, 12392 by default."},
     "horaedb_monitoring_snapshot_hours": {"type": "float", "description": "Age of the last snapshot that raises an alert, 168 by default. 0: no alert."},
     "horaedb_monitoring_backup_hours": {"type": "float", "description": "The same for the last backup of each data node's rows."},
     "horaedb_monitoring_retention": {"type": "str", "description": "Time for which Prometheus keeps the metrics, `30d` by default."},

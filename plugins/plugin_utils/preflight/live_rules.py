@@ -278,7 +278,7 @@ def members_lost(topology: Topology, observed: Observation, states: States) -> F
             "HoraeMeta's data directory is empty, while the data nodes %s hold data. An empty HoraeMeta would overwrite it."
             % ", ".join(sorted(n.host for n in nodes_with_data)),
             "Restore HoraeMeta with horaedb.cluster.restore (docs/backup.md), which lists the snapshots, or reattach the disk. If you don't need "
-            "the data, delete it on the data nodes first.",
+            "the data, delete it on the data nodes and run horaedb.cluster.destroy first.",
         )
 
 

@@ -88,6 +88,7 @@ def wrong_receiver(monitoring: Monitoring) -> Faults:
 @rule("monitoring.port")
 def wrong_port(topology: Topology, monitoring: Monitoring) -> Faults:
     variables = {"horaedb-keeper": "shard_keeper_port", "horaedb-proxy": PREFIX + "proxy_port", "horaedb-host": PREFIX + "node_exporter_port"}
+    variables["horaedb-data-keeper"] = PREFIX + "data_keeper_port"
     for host in dict.fromkeys([*topology.hosts, *monitoring.servers]):
         ports = {variables[job]: port for job, port in monitoring.exporter_ports(topology, host).items()} if host in topology.hosts else {}
         if host in monitoring.servers:

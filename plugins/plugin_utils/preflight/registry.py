@@ -17,6 +17,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     artifact_rules,
     assignment_rules,
     connection_rules,
+    disk_rules,
     hook_rules,
     host_rules,
     inventory_rules,
@@ -35,7 +36,7 @@ HOSTS = rules_of(run_rules, host_rules, connection_rules)
 VALUES = rules_of(cluster_model, argument_specs, hook_rules, inventory_rules, artifact_rules, assignment_rules, access_rules, monitoring_rules, playbook_rules)
 SETTINGS = (*settings_rules.RULES.values(), *settings_rules.ENVIRONMENT_RULES.values(), *rules_of(settings_rules))
 # Arguments: the model, the running cluster, and the states of the hosts of this run.
-RUNNING = (*rules_of(live_rules, running_rules), placement_rules.machine_twice)
+RUNNING = (*rules_of(live_rules, running_rules, disk_rules), placement_rules.machine_twice)
 # Argument: the data nodes' remote storage.
 STORAGE = rules_of(storage_rules)
 

@@ -217,3 +217,16 @@ def long_lease(topology: Topology) -> Faults:
                 % (node.lease, interval, NODE_EXPIRY, max(0.0, NODE_EXPIRY - interval)),
                 "Set horaedb_settings.cluster_deployment.meta_client.lease to 3s.",
             )
+
+
+@rule("power.unprotected", WARNING)
+def unprotected_tables(topology: Topology) -> Faults:
+    for node in topology.nodes:
+        if node.wal == "Local" and not node.has_data_keeper:
+            yield (node.host,), "without the data keeper, a power cut can destroy tables.", "Set horaedb_data_keeper_enabled to true."
+        elif node.wal == "Local" and node.store in ("S3", "Aliyun"):
+            yield (
+                (node.host,),
+                "with a local WAL and a remote object store, a power cut within 0.1 s after a compaction can destroy its table.",
+                "Enable versioning on the bucket of horaedb_object_store, so that deleted files can be restored (docs/power.md).",
+            )

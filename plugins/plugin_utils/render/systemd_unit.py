@@ -64,6 +64,7 @@ def service_unit(
     extra: Optional[Mapping[str, str]] = None,
     container: Optional[Mapping[str, Any]] = None,
     directory: str = "",
+    part_of: str = "",
 ) -> str:
     """Return the text of a unit for the module `daemon`, which replaces @dir@, @generation@ and @image@.
 
@@ -72,6 +73,7 @@ def service_unit(
     the host's systemd must know them.
     `container`: `engine`, `name`, the names of the variables in `environment`, and additional `options` of the engine. The command then
     runs inside the image, started by the engine's client, which needs root and provides the sandbox. `directory`: the working directory.
+    `part_of`: a service that starts and stops this unit, and without which it never runs.
     """
     dependencies = "network-online.target"
     identity = ["User=%s" % user, "Group=%s" % group]
@@ -79,6 +81,8 @@ def service_unit(
     confinement = [*SANDBOX, "PrivateUsers=%s" % ("yes" if private_users else "no")]
     if writable:
         confinement.append("ReadWritePaths=%s" % " ".join(writable))
+    if part_of:
+        after, start = [*after, part_of], ["ExecCondition=+/bin/systemctl is-active --quiet %s" % part_of, *start]
     if container:
         engine = service_container.engine_of(container["engine"])
         # With Requires instead of Wants, a restart of docker would leave the service stopped.
@@ -94,6 +98,7 @@ def service_unit(
         # Without its disk a single member would start from nothing and assign shards and table IDs from zero.
         *(["RequiresMountsFor=%s" % " ".join(writable)] if writable else []),
         " ".join(["After=%s" % dependencies, *after]),
+        *(["PartOf=%s" % part_of] if part_of else []),
         # Both daemons exit if a peer isn't available yet, HoraeMeta even with code 0. systemd must restart them without a limit.
         "StartLimitIntervalSec=0",
         "",
@@ -115,7 +120,7 @@ def service_unit(
     unit += confinement
     if extra:
         unit += [FURTHER, *("%s=%s" % (key, value) for key, value in extra.items())]
-    return "\n".join([*unit, "", "[Install]", "WantedBy=multi-user.target", ""])
+    return "\n".join([*unit, "", "[Install]", "WantedBy=%s" % (part_of or "multi-user.target"), ""])
 
 
 def host_files(name: str, user: str, data_dirs: Sequence[str], log_dir: str) -> List[Dict[str, str]]:

@@ -175,6 +175,9 @@ TABLE: Mapping[str, Sequence[Union[Variable, Derived]]] = {
         Variable("horaedb_limit_nofile", ROLLS),
         Variable("horaedb_private_users", ROLLS),
         Variable("horaedb_service_options", ROLLS),
+        Variable("horaedb_data_keeper_enabled", ROLLS),
+        Variable("horaedb_data_keeper_executable", ROLLS),
+        Variable("horaedb_data_keeper_install_dir", ROLLS),
     ),
 }
 # The other services. Only their own host uses them, so all of their variables roll. A preflight rule refuses a new directory for the keeper's records.

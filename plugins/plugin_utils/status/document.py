@@ -12,6 +12,7 @@ from dataclasses import asdict, dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any, Optional
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage, protection
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.summary import summary
@@ -19,6 +20,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtimes
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.disk_rules import NODE_REMEDY
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import HostStatus
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.site_plan import SiteChange
 
@@ -47,6 +49,8 @@ LITTLE_SPACE = 0.1
 MANY_RESTARTS = 10
 # systemd resets its restart counter only at the next manual start. A process that has run for an hour has recovered.
 RECOVERED_SECONDS = 3600
+# After many restarts, a younger process is taken to be in a crash loop.
+CRASH_LOOP_SECONDS = 60
 OLD_SNAPSHOT_DAYS = 7
 # A snapshot's file name has the time at which saving began, and its record the time at which it ended.
 SNAPSHOT_DURATION = timedelta(minutes=5)
@@ -85,7 +89,11 @@ def document(
     entry = observation.cluster.entry if observation.cluster else None
     # An interrupted repair must be completed first, even before a downtime ends.
     is_repair_interrupted = topology.static and entry is not None and entry.topology_type != "static"
+    nodes = [_node(topology, observation, host_states, host, node) for host, node in overview["nodes"].items()]
+    file_findings = [finding for node in nodes for finding in _file_findings(topology, node, host_states.get(node["host"]))]
+    overview["healthy"] &= all(finding.severity != ERROR for finding in file_findings)
     findings = [
+        *file_findings,
         *_problems(topology, observation, downtimes, host_states),
         *_downtime_findings(downtimes, is_repair_interrupted),
         *_move_findings(topology, observation, bool(schedule.get("frozen"))),
@@ -101,7 +109,7 @@ def document(
         "needs_login": any(node.users_file for node in topology.nodes),
         "view_known": observation.cluster is not None and observation.cluster.view is not None,
         "members": [_member(topology, observation, host_states, host, member) for host, member in overview["members"].items()],
-        "nodes": [_node(topology, observation, host_states, host, node) for host, node in overview["nodes"].items()],
+        "nodes": nodes,
         "findings": [asdict(finding if is_repair_interrupted else _with_downtime_end(finding, downtimes)) for finding in findings],
         "procedures": schedule.get("procedures"),
         "drift": None if drift is None else [asdict(change) for change in drift],
@@ -130,10 +138,16 @@ def _member(topology: Topology, observation: Observation, host_states: HostState
 
 def _node(topology: Topology, observation: Observation, host_states: HostStates, host: str, overview: Mapping[str, Any]) -> dict[str, Any]:
     record = observation.cluster.record if observation.cluster else None
-    node = topology.node(host)
+    node, host_state = topology.node(host), host_states.get(host) or HostStatus()
+    files, service = host_state.files, host_state.services.get("horaedb")
+    damaged = damage.in_shards(files["damaged"], overview["shards"]) if "damaged" in files else None
+    is_crashing = service is not None and service.restarts >= MANY_RESTARTS and (service.uptime_seconds or 0) < CRASH_LOOP_SECONDS
     return {
         "host": host,
         **overview,
+        "healthy": overview["healthy"] and not damaged and not is_crashing,
+        "damaged_tables": damaged,
+        "protected": not files["unprotected"] if "unprotected" in files else None,
         "recorded_shards": sorted(shard for shard, name in record.shards.items() if name == overview["name"]) if record else None,
         "service": _service(host_states, host, "horaedb"),
         "proxy": _service(host_states, host, "horaedb-meta-proxy"),
@@ -151,6 +165,10 @@ def _disk(host_states: HostStates, host: str, path: str) -> Optional[dict[str, A
     host_state = host_states.get(host)
     disk = host_state.disks.get(os.path.normpath(path)) if host_state else None
     return asdict(disk) if disk else None
+
+
+def _lost_folders(host_states: HostStates, host: str) -> Sequence[str]:
+    return (host_states.get(host) or HostStatus()).lost_folders
 
 
 def _downtimes(topology: Topology, observation: Observation) -> Downtimes:
@@ -180,6 +198,7 @@ def _remedy(topology: Topology, observation: Observation, problem: checks.Proble
         return REMEDIES.get(problem.kind, "")
     # The directory of a member that isn't installed yet is missing too.
     missing = {m.host: m.data_dir for m in silent if _service(host_states, m.host, "horaemeta") and not _disk(host_states, m.host, m.data_dir)}
+    missing |= {m.host: m.data_folders[0] for m in silent if m.host not in missing and m.data_folders[0] in _lost_folders(host_states, m.host)}
     replacement = "replace_member -e horaemeta_replace=%s" % problem.host
     if problem.host in missing:
         playbook = "restore" if 2 * len(missing) >= len(topology.members) else replacement
@@ -216,6 +235,24 @@ def _move_findings(topology: Topology, observation: Observation, frozen: bool) -
             continue
         message = "it gave shards to other data nodes, and HoraeDB may lose rows if one returns before the next restart"
         yield StatusFinding(WARNING, host, message, "Run horaedb.cluster.site, which restarts it.", "gave-shards")
+
+
+def _file_findings(topology: Topology, entry: Mapping[str, Any], host_state: Optional[HostStatus]) -> Iterator[StatusFinding]:
+    """Yield the findings about a data node's files. entry: its part of the document."""
+    host, node = entry["host"], topology.node(entry["host"])
+    if host_state is None or node is None:
+        return
+    for folder in [folder for folder in node.data_folders if folder in host_state.lost_folders][:1]:
+        severity = WARNING if entry["downtime"] else ERROR
+        yield StatusFinding(severity, host, "%s is missing, so HoraeDB refuses to start" % folder, NODE_REMEDY % host, "disk-missing")
+    if entry["damaged_tables"]:
+        yield StatusFinding(ERROR, host, damage.describe(host, entry["damaged_tables"]), damage.REMEDY, "damaged")
+    if "msg" in host_state.files:
+        yield StatusFinding(WARNING, host, "its tables weren't checked", str(host_state.files["msg"]), "unchecked")
+    # The keeper stops with HoraeDB.
+    if entry["protected"] is False and (entry["service"] or {}).get("active"):
+        remedy = protection.REMEDY if node.has_data_keeper else "Set it to true, and run horaedb.cluster.site."
+        yield StatusFinding(WARNING, host, protection.describe(host, host_state.files["unprotected"]), remedy, "unprotected")
 
 
 def _host_findings(host_states: HostStates) -> Iterator[StatusFinding]:

@@ -46,10 +46,11 @@ def collect_answers(topology: Topology, hostvars: Mapping[str, Any], expected: C
     variables = {host: hostvars[host] for host in topology.hosts}
     outputs = {host: stdout for host in variables if (stdout := _output(variables[host].get(registered) or {}))}
     check_results = role_results.daemon_results(variables, topology.hosts)
+    files = {host: plain(variables[host].get("__status_files") or {}) for host in variables}
     is_compared = any(result for daemons in check_results.values() for result in daemons.values())
     return HostAnswers(
         host_state.with_former_places(topology, {host: host_state.runs_of(text) for host, text in outputs.items()}),
-        {host: host_look.parse(outputs[host]) if host in outputs else None for host in topology.hosts if host in expected},
+        {host: host_look.parse(outputs[host], files[host]) if host in outputs else None for host in topology.hosts if host in expected},
         site_plan.changes(check_results) if is_compared else None,
         open_ports.findings(topology, {host: host_state.access_of(text) for host, text in outputs.items()}, variables),
     )

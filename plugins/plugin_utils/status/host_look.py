@@ -12,11 +12,12 @@ import re
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Optional
+from typing import Any, Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd_snapshot import NAME as SNAPSHOT_NAME
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MANIFEST
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_state import missing_folders_of
 
 # A generation's manifest contains its version and is in the same directory as the unit's environment file. The next script also uses $shown
 # (preflight/host_script.py, which explains why the shell reads the files).
@@ -48,7 +49,7 @@ if [ ! -e %(folder)s ] && [ "$(id -u)" = 0 ] || [ -r %(folder)s ]; then
   printf 'snapshots=%%s\\n' %(folder)s
   for file in %(folder)s/*.snapshot; do printf 'snapshot=%%s\\n' "${file##*/}"; done
 fi"""
-MEMBER_UNITS, NODE_UNITS = ("horaemeta", "horaedb-shard-keeper"), ("horaedb", "horaedb-meta-proxy", "horaedb-https")
+MEMBER_UNITS, NODE_UNITS = ("horaemeta", "horaedb-shard-keeper"), ("horaedb", "horaedb-meta-proxy", "horaedb-https", "horaedb-data-keeper")
 UNITS = (*MEMBER_UNITS, *NODE_UNITS)
 # A path, and its line of df: file system, size, used, available, capacity, mount point.
 _DISK = re.compile(r"(?P<path>.+?) +\S+ +(?P<total>\d+) +\d+ +(?P<free>\d+) +\S+ +/")
@@ -80,12 +81,15 @@ class HostStatus:
     """The state of a host. services: by unit, without missing ones. disks: by requested directory.
 
     snapshots: the names of the metadata snapshots in snapshot_dir, which is empty if it wasn't read.
+    lost_folders: missing folders in which a daemon has had data. files: the result of the module data_check, if it ran.
     """
 
     services: Mapping[str, ServiceState] = field(default_factory=dict)
     disks: Mapping[str, Disk] = field(default_factory=dict)
     snapshot_dir: str = ""
     snapshots: Sequence[str] = ()
+    lost_folders: Sequence[str] = ()
+    files: Mapping[str, Any] = field(default_factory=dict)
 
 
 def units(topology: Topology, host: str) -> list[str]:
@@ -110,7 +114,7 @@ def command(topology: Topology, host: str, snapshot_dir: str = "") -> str:
     return script + _SNAPSHOTS % {"folder": shlex.quote(snapshot_dir)} if snapshot_dir and topology.member(host) else script
 
 
-def parse(stdout: str) -> HostStatus:
+def parse(stdout: str, files: Optional[Mapping[str, Any]] = None) -> HostStatus:
     """Parse the script's output. Missing and unreadable items are omitted."""
     lines = [line.strip() for line in stdout.splitlines()]
     uptime = _number(lines[0].split(".")[0]) if lines else None
@@ -139,7 +143,8 @@ def parse(stdout: str) -> HostStatus:
         for block in blocks
         if (unit := block.get("Id", "").removesuffix(".service")) and block.get("LoadState") != "not-found"
     }
-    return HostStatus(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)))
+    lost_folders = tuple(folder for folder, was_used in missing_folders_of(stdout).items() if was_used)
+    return HostStatus(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)), lost_folders, files or {})
 
 
 def _service(block: Mapping[str, str], uptime: Optional[int], versions: Mapping[str, str]) -> ServiceState:

@@ -60,3 +60,8 @@ horaedb_limit_nofile: 65536
 horaedb_private_users: true
 # Further [Service] lines of the unit, such as MemoryMax.
 horaedb_service_options: {}
+
+# The service that protects a local WAL and its tables from a power cut (docs/power.md).
+horaedb_data_keeper_enabled: true
+horaedb_data_keeper_executable: /usr/bin/python3
+horaedb_data_keeper_install_dir: /opt/horaedb-data-keeper

@@ -185,6 +185,18 @@ argument_specs:
         type: dict
         default: {}
         description: Additional lines for the unit's C([Service]) section, such as C(MemoryMax), as name to text. They override the role's own lines.
+      horaedb_data_keeper_enabled:
+        type: bool
+        default: true
+        description: Run the data keeper beside a data node with a local WAL. Without it, a power cut can destroy tables.
+      horaedb_data_keeper_executable:
+        type: path
+        default: /usr/bin/python3
+        description: Python 3.8 or newer for the data keeper.
+      horaedb_data_keeper_install_dir:
+        type: path
+        default: /opt/horaedb-data-keeper
+        description: Directory for the data keeper's program.
   restart:
     short_description: Restarts a HoraeDB data node
     description:

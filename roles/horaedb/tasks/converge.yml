@@ -1,10 +1,38 @@
 ---
+# The data keeper starts and stops with HoraeDB. A changed keeper is restarted at once, because this doesn't affect HoraeDB.
+- name: Apply the data keeper's desired state
+  horaedb.cluster.daemon:
+    name: horaedb-data-keeper
+    state: "{{ 'attached' if horaedb_data_keeper_enabled | bool and __horaedb_state != 'absent' else 'absent' }}"
+    root: "{{ horaedb_data_keeper_install_dir | normpath }}"
+    user: "{{ horaedb_user }}"
+    group: "{{ horaedb_user }}"
+    executable: &python "{{ horaedb_data_keeper_executable | normpath }}"
+    packages:
+      - {name: python3, provides: *python}
+    configs: "{{ __horaedb_keeper.configs }}"
+    checks:
+      - [*python, -IBS, "@dir@/data_keeper.pyz", --help]
+    unit: "{{ __horaedb_keeper.unit }}"
+    files: "{{ __horaedb_keeper.files }}"
+    keep: "{{ horaedb_keep_generations | int }}"
+  register: horaedb_data_keeper_result
+  when: &has_local_wal __horaedb_state != 'stopped' and not __horaedb_beside_former and lookup('horaedb.cluster.run', 'node').wal == 'Local'
+  vars:
+    __horaedb_keeper: "{{ lookup('horaedb.cluster.run', 'data_keeper', horaedb_data_keeper_executable | normpath, horaedb_private_users | bool) }}"
+
+# They would keep the space of every file that HoraeDB deletes.
+- name: Delete the links of a disabled data keeper
+  horaedb.cluster.procedure: {name: remove_kept_files}
+  when: [not horaedb_data_keeper_enabled | bool, *has_local_wal]
+
 # Installs HoraeDB's program, configuration and unit, and starts it unless it is running. A running process keeps its old files until its restart.
 # plugins/action/daemon.py fetches the binary and sends it to the host. There, plugins/module_utils/service/apply.py installs and starts it.
 - name: Apply HoraeDB's desired state
   horaedb.cluster.daemon:
     name: horaedb
-    state: "{{ __horaedb_state }}"
+    # A restore of the members must not start a data node that has lost its disk too.
+    state: "{{ 'staged' if __horaedb_state == 'started' and inventory_hostname in preflight_result.empty_nodes | default([]) else __horaedb_state }}"
     downgrade: "{{ lookup('horaedb.cluster.input', 'horaedb_cluster_allow_downgrade') | default(false, true) | bool }}"
     root: "{{ horaedb_install_dir | normpath }}"
     user: "{{ horaedb_user }}"
@@ -15,7 +43,9 @@
     configs: "{{ [__horaedb_parts.config] + lookup('horaedb.cluster.run', 'users_configs') }}"
     environment: "{{ horaedb_environment }}"
     unit: "{{ __horaedb_parts.unit | horaedb.cluster.service_unit }}"
-    files: "{{ __horaedb_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaedb | default([]) }}"
+    files: >-
+      {{ __horaedb_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaedb | default([])
+         + ([] if __horaedb_beside_former else lookup('horaedb.cluster.run', 'drop_in', 'horaedb')) }}
     links: "{{ [] if __horaedb_beside_former else [{'path': horaedb_config_dir | normpath ~ '/horaedb.toml', 'target': '@current@/horaedb.toml'}] }}"
     ports: "{{ lookup('horaedb.cluster.run', 'node').ports.values() | list }}"
     paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') + [horaedb_log_dir | normpath] }}"

@@ -7,6 +7,10 @@
 - name: Converge HoraeDB
   ansible.builtin.import_tasks: converge.yml
 
+- name: Check that the data keeper works
+  horaedb.cluster.data_check: {topology: "{{ lookup('horaedb.cluster.run', 'topology') }}", host: "{{ inventory_hostname }}"}
+  when: horaedb_data_keeper_result is changed and not ansible_check_mode
+
 - name: Report a staged change
   horaedb.cluster.show:
     text: >-

@@ -19,7 +19,9 @@
              | horaedb.cluster.to_toml }}
     environment: "{{ horaemeta_environment }}"
     unit: "{{ __horaemeta_parts.unit | horaedb.cluster.service_unit }}"
-    files: "{{ __horaemeta_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaemeta | default([]) }}"
+    files: >-
+      {{ __horaemeta_parts.files | horaedb.cluster.host_files + preflight_host.variable_records.horaemeta | default([])
+         + ([] if __horaemeta_beside_former else lookup('horaedb.cluster.run', 'drop_in', 'horaemeta')) }}
     links: "{{ [] if __horaemeta_beside_former else [{'path': horaemeta_config_dir | normpath ~ '/horaemeta.toml', 'target': '@current@/horaemeta.toml'}] }}"
     ports: "{{ lookup('horaedb.cluster.run', 'member').ports.values() | list }}"
     paths: ["{{ horaemeta_data_dir | normpath }}", "{{ horaemeta_log_dir | normpath }}"]

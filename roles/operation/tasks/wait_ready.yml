@@ -15,6 +15,7 @@
     stable: "{{ 1 if operation_prove and lookup('horaedb.cluster.run', 'is_unchanged') else omit }}"
     prove: "{{ operation_prove }}"
     login: "{{ lookup('horaedb.cluster.run', 'login') if operation_prove else omit }}"
+    damaged: "{{ lookup('horaedb.cluster.run', 'by_host', 'operation_checked_files', 'damaged') if operation_prove else omit }}"
     record: "{{ operation_prove }}"
     operation: "{{ preflight_result.operation if operation_prove and not operation_goes_on else omit }}"
     now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"

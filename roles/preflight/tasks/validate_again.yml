@@ -20,6 +20,8 @@
         # A member without a quorum needs 30 s to stop.
         systemctl kill --signal=KILL "$unit" || :
         systemctl stop "$unit"
+        # With this link, the daemon would refuse to start on its empty directory.
+        sed -n 's|^EnvironmentFile=\(.*\)/generations/.*|\1/current|p' "/etc/systemd/system/$unit.service" | xargs rm -f
       done
       for path; do
         [ -d "$path" ] || continue

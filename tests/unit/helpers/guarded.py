@@ -23,4 +23,6 @@ def judged(
 
 def of(side: str, variables: dict[str, Any]) -> list[Finding]:
     """Return the findings for a valid inventory with these variables set on meta1 (side `meta`) or on db1 (any other side)."""
-    return judged(members={"meta1": variables}) if side == "meta" else judged(nodes={"db1": variables})
+    findings = judged(members={"meta1": variables}) if side == "meta" else judged(nodes={"db1": variables})
+    # Every case with a bucket would get this warning.
+    return [finding for finding in findings if finding.rule != "power.unprotected"]

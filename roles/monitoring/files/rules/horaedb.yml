@@ -45,6 +45,11 @@ groups:
         expr: >-
           max by (cluster, host, job) (label_replace(up{job=~"horaemeta|horaedb(-keeper|-proxy|-host)?"}, "host", "$1", "instance", "(.*)")) == 0
           unless on (cluster, host) horaedb:problem{problem=~"node_silent|member_down|no_quorum_margin"}
+      - record: horaedb:problem
+        labels: {problem: unprotected}
+        expr: >-
+          min by (cluster, host) (label_replace(horaedb_data_keeper_protected or up{job="horaedb-data-keeper"}, "host", "$1", "instance", "(.*)")) == 0
+          unless on (cluster, host) horaedb:problem{problem="node_silent"}
 
       # A playbook hides problems that are younger than 15 minutes (60 evaluations, less two for delays). A downtime hides the problems of its host.
       - record: horaedb:unplanned_problem
@@ -132,6 +137,13 @@ groups:
         annotations:
           summary: No keeper is active beside the leader {{ $labels.host }}, so a failing data node would lose its shards.
           description: Check the keeper's log there. horaedb.cluster.site starts a stopped keeper.
+      - alert: HoraeDBNodeUnprotected
+        expr: horaedb:unplanned_problem{problem="unprotected"}
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The data keeper on {{ $labels.host }} doesn't work, so a power cut can destroy tables.
+          description: horaedb.cluster.status shows the reason. horaedb.cluster.site starts a stopped keeper.
       - alert: HoraeDBTargetDown
         expr: horaedb:unplanned_problem{problem="target_down"}
         for: 5m
@@ -153,6 +165,12 @@ groups:
         annotations:
           summary: The actions of the keeper on {{ $labels.host }} fail repeatedly.
           description: Check the keeper's log there, and run horaedb.cluster.status.
+      - alert: HoraeDBTableDamaged
+        expr: max by (cluster, host, table) (label_replace(max_over_time(horaedb_data_keeper_missing_files[2m]), "host", "$1", "instance", "(.*)"))
+        labels: {severity: critical}
+        annotations:
+          summary: The table {{ $labels.table }} lacks {{ $value }} files on {{ $labels.host }}, so its queries fail.
+          description: Run horaedb.cluster.restore_data, or follow "Damaged tables" in docs/power.md.
       - alert: HoraeMetaDatabaseNearQuota
         expr: >-
           max by (cluster, host) (label_replace(

@@ -16,6 +16,7 @@ texts = st.text(alphabet='ab:/.-é\n"\\\x00', max_size=12)
 ports = st.integers(-1, 65535)
 by_type = {
     "int": ports,
+    "bool": st.booleans(),
     "str": texts,
     "Tuple[str, ...]": st.lists(texts, max_size=3).map(tuple),
     "Mapping[str, int]": st.dictionaries(texts, ports, max_size=3),

@@ -296,6 +296,25 @@ CASES = [
         states={**states(*MEMBERS, member_holds=False), **states(*NODES)},
     ),
     LiveCase(
+        "a data node without its disk",
+        {"data.node-empty": {"db2"}},
+        ["/var/lib/horaedb/manifest", "horaedb.cluster.restore_data", "horaedb.cluster.replace_disk", "--limit db2"],
+        transform=all_down,
+        states={**states(), **states("db2", runs={}, missing_folders={"/var/lib/horaedb/manifest": True})},
+    ),
+    LiveCase(
+        "a reinstalled data node without its disk",
+        {"data.node-empty": {"db2"}},
+        states={**states(), **states("db2", runs={}, missing_folders={"/var/lib/horaedb/manifest": False})},
+    ),
+    LiveCase(
+        "no host has its disk",
+        {"data.member-disk": META},
+        ["/var/lib/horaemeta/etcd", "horaedb.cluster.destroy"],
+        transform=all_down,
+        states=states(member_holds=False, node_holds=False, runs={}, missing_folders={"/var/lib/horaemeta/etcd": True}),
+    ),
+    LiveCase(
         "stopped cluster, one empty member, one data node has data",
         {"data.members-empty": {"meta3"}},
         [

@@ -267,6 +267,13 @@ CLUSTER_WIDE = [
         for lease in (3, "3S", "1s2m", "3 s", "s")
     ),
     Case(
+        "a local WAL with a bucket",
+        {"power.unprotected": {"db2"}},
+        ["versioning", "horaedb_object_store"],
+        nodes={"db2": {"horaedb_object_store": {"type": "S3", "endpoint": "https://s3.example.com", **dict.fromkeys(("region", "key_id", "key_secret", "bucket", "prefix"), "abc")}}},
+    ),
+    Case("no data keeper", {"power.unprotected": {"db2"}}, ["horaedb_data_keeper_enabled"], nodes={"db2": {"horaedb_data_keeper_enabled": False}}),
+    Case(
         "a lease as long as HoraeMeta's timeout",
         {"lease.long": {"db2"}},
         ["10s", "6.7 s", "3.3 s", "horaedb_settings.cluster_deployment.meta_client.lease"],

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import replace
 
@@ -143,10 +144,21 @@ NO_RECORD = with_cluster(record=None)
 def test_only_a_cluster_that_was_never_in_use_is_recreated(transform: Callable[[Observation], Observation], hosts: States, starts_over: bool) -> None:
     """A wrong address in a first deployment must be correctable, but a cluster in use must never lose its metadata."""
     changed = Case("address", {}, members={"meta1": {"horaemeta_address": "192.0.2.99"}}).built().topology
-    unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore")
+    unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore", "only_stops")
     args = {**{name: {} for name in unused}, "deploy": True, "start_over": True}
     verdict = cluster_check.check_cluster(changed, transform(running_cluster()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
     assert bool(verdict.returned["start_over"]) is starts_over
     assert ("live.member-address" in [finding.rule for finding in verdict.findings]) is not starts_over
     if starts_over:
         assert verdict.returned["start_over"]["meta1"] == ["/var/lib/horaedb-shard-keeper", "/var/lib/horaemeta"]
+
+
+@pytest.mark.parametrize(
+    ("operation", "is_refused"),
+    [({}, True), ({"repair": True}, True), ({"downtimes": ["db1"]}, True), ({"downtimes": ["db2"]}, False), ({"only_stops": True}, False), ({"replaced": ["meta1"]}, False)],
+)
+def test_only_its_remedies_accept_an_empty_data_node(operation, is_refused):
+    hosts = {**states(), **states("db2", missing_folders={"/var/lib/horaedb/store": True})}
+    verdict = cluster_check.check_cluster(good(), running_cluster(), hosts, defaultdict(dict, operation), cluster_check.Run(list(hosts), False, 5, ""))
+    assert ("data.node-empty" in [finding.rule for finding in verdict.findings]) is is_refused
+    assert verdict.returned["empty_nodes"] == ["db2"]

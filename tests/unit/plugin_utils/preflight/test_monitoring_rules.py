@@ -92,7 +92,7 @@ def test_without_monitoring_there_is_no_plan_and_the_keeper_stays_on_loopback(su
 def test_the_plan_has_every_target_and_the_certificates_but_no_secret():
     findings, plan = Inventory(mon1={"receivers": [RECEIVER]}, db1=certificate.variables(), db2={"node_exporter": "no"}).check()
     jobs = {target["labels"]["job"]: target["targets"] for target in plan["targets"] if target["labels"]["instance"] in ("meta1", "db1")}
-    assert jobs == {"horaemeta": ["192.0.2.11:2379"], "horaedb-keeper": ["192.0.2.11:12380"], "horaedb": ["192.0.2.21:5440"], "horaedb-proxy": ["192.0.2.21:12391"]}
+    assert jobs == {"horaemeta": ["192.0.2.11:2379"], "horaedb-keeper": ["192.0.2.11:12380"], "horaedb": ["192.0.2.21:5440"], "horaedb-proxy": ["192.0.2.21:12391"], "horaedb-data-keeper": ["192.0.2.21:12392"]}
     assert findings == [] and list(plan["certificates"]) == ["db1"] and SECRET not in json.dumps(plan)
 
 
@@ -100,7 +100,7 @@ def test_the_firewall_admits_the_monitoring_hosts_to_the_metrics_only():
     access = Access.from_variables({**DEFAULTS, "horaedb_clients": [], "horaedb_cluster_administrators": ["192.0.2.7"]})
     rules = access.firewall_rules(TOPOLOGY, "db1", inventory().check()[1])
     ruleset = Ruleset.from_dict({"rules": rules, "addresses": {"mon1": ["192.0.2.31"]}})
-    assert [port for port in ruleset.ports if ruleset.admits("192.0.2.31", port)] == [5440, 12390, 12391]
+    assert [port for port in ruleset.ports if ruleset.admits("192.0.2.31", port)] == [5440, 12390, 12391, 12392]
     assert all(ruleset.admits("192.0.2.7", port) for port in (12390, 12391))
 
 

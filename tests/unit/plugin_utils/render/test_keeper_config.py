@@ -189,4 +189,4 @@ def test_every_setting_of_the_program_comes_from_the_model() -> None:
 
 
 def test_a_diff_shows_the_configuration_but_not_the_program() -> None:
-    assert [file["name"] for file in keeper_files(topology())["configs"] if not file["code"]] == ["keeper.json"]
+    assert [file["name"] for file in keeper_files(topology())["configs"] if not file.get("code")] == ["keeper.json"]

@@ -73,7 +73,7 @@ def _paths(tree: Any, prefix: str = "") -> Iterator[str]:
 @pytest.mark.parametrize(("daemon", "host"), [("horaemeta", "meta2"), ("horaedb", "db2")])
 def test_a_role_passes_every_port_to_the_daemon_module(daemon: str, host: str) -> None:
     """The module checks which process holds each port before it stops anything. A handwritten list in the role would miss new ports."""
-    [task] = yaml.safe_load((ROOT / "roles" / daemon / "tasks/converge.yml").read_text())
+    *_keeper_tasks, task = yaml.safe_load((ROOT / "roles" / daemon / "tasks/converge.yml").read_text())
     topology = good().to_dict()
     [process] = [entry for entry in topology["members"] + topology["nodes"] if entry["host"] == host]
     process["ports"]["new"] = 1

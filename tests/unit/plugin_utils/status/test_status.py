@@ -412,3 +412,32 @@ def test_a_stopped_service_is_named_as_the_cause_of_a_silent_data_node(world, is
     state = replace(HEALTHY_HOST, services={"horaedb": replace(HEALTHY_HOST.services["horaedb"], active=is_active)})
     [remedy] = [finding["remedy"] for finding in status(world, {"db2": state})["findings"] if finding["host"] == "db2"]
     assert ("isn't running" in remedy, "log" in remedy) == (not is_active, is_active)
+
+
+DAMAGED = {"name": "cpu", "shard": None, "missing": 2, "example": "/var/lib/horaedb/store/0/1/5.sst"}
+
+
+@pytest.mark.parametrize(
+    ("changes", "kinds", "is_node_healthy", "is_cluster_healthy"),
+    [
+        ({"files": {"damaged": [], "unprotected": ""}}, [], True, True),
+        ({"files": {"damaged": [DAMAGED], "unprotected": ""}}, ["damaged"], False, False),
+        ({"files": {"damaged": [{**DAMAGED, "shard": 99}], "unprotected": ""}}, [], True, True),
+        ({"files": {"damaged": [], "unprotected": "the data keeper hangs"}}, ["unprotected"], True, True),
+        ({"files": {"msg": "Input/output error"}}, ["unchecked"], True, True),
+        ({"lost_folders": ["/var/lib/horaedb/wal/manifest"]}, ["disk-missing"], True, False),
+        ({"services": {"horaedb": replace(SERVICE, restarts=20, uptime_seconds=3)}}, ["restarts"], False, True),
+    ],
+)
+def test_the_files_and_crashes_of_a_data_node_decide_its_health(make_world, changes, kinds, is_node_healthy, is_cluster_healthy):
+    report = status(make_world(), {"db1": replace(HEALTHY_HOST, **changes)})
+    assert [finding["kind"] for finding in report["findings"]] == kinds
+    assert (report["nodes"][0]["healthy"], report["healthy"]) == (is_node_healthy, is_cluster_healthy)
+
+
+def test_a_data_node_with_a_closed_shard_is_not_healthy(make_world):
+    world = make_world()
+    observation = observe(world.topology, 1, identify=True)
+    first = replace(observation.nodes[0], shards=dict.fromkeys(observation.nodes[0].shards, "Opening"))
+    report = status(world, observation=replace(observation, nodes=(first, *observation.nodes[1:])).to_dict())
+    assert [node["host"] for node in report["nodes"] if not node["healthy"]] == ["db1"]

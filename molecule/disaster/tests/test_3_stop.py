@@ -1,4 +1,4 @@
-"""A planned power cut."""
+"""A planned stop of the whole cluster."""
 
 from __future__ import annotations
 
