@@ -10,8 +10,9 @@ import contextlib
 import os
 import pwd
 import re
-from typing import Any, Dict, Mapping, Optional
+from typing import Any, Dict, List, Mapping, Optional, Sequence
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import ownership
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import work_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.repair import disk_shards
@@ -63,6 +64,7 @@ def examine_former(context: Context, daemon: str, directories: Mapping[str, str]
         "version": version[1] if version else "",
         "starters": former.describe_starters(),
         "directories": on_host,
+        "foreign": {path: _foreign_names(daemon, path, list(on_host.values())) for path in on_host.values()},
         "in_container": [on_host[key] for key, path in paths.items() if container and not _is_bound(container, path)],
         "owner": next((_owner(path) for path in on_host.values()), "root"),
         "shards": sorted(disk_shards.on_disk(wal)) if wal else [],
@@ -77,6 +79,8 @@ def record_former(context: Context, daemon: str, former: Mapping[str, Any]) -> N
     owners = {path: "%d:%d" % (os.stat(path).st_uid, os.stat(path).st_gid) for path in former["directories"].values()}
     directories = (context.member if daemon == "horaemeta" else context.node).directories
     record = Record(FormerDaemon.examine(host, daemon, process, processes.container_of(host, process)), owners, directories[daemon + "_install_dir"])
+    stats = {path: os.stat(os.path.join(path, name)) for path in owners for name in ownership.own_names(path, ("store", "wal"))}
+    record.data_owners = {path: "%d:%d" % (stat.st_uid, stat.st_gid) for path, stat in stats.items()}
     record.former.files.append("%s/%s.toml" % (directories[daemon + "_config_dir"], daemon))
     context.changed = True
     if context.may_change():
@@ -91,6 +95,14 @@ def the_process(daemon: str) -> Process:
     if len(candidates) > 1:
         raise TakeoverRefused("%d processes %s run, but this collection manages one on each host" % (len(candidates), program))
     return candidates[0]
+
+
+def _foreign_names(daemon: str, path: str, directories: Sequence[str]) -> List[str]:
+    """Return the entries that the daemon hasn't created. Refuse those that a copy would take for its data."""
+    names = ownership.foreign_names(path, ownership.DATA[daemon], directories)
+    for name in set(names).intersection(ownership.own_names(path)):
+        raise TakeoverRefused("%s/%s is in the data directory of %s, but belongs to another daemon. Move it away first" % (path, name, daemon))
+    return names
 
 
 def _host_path(context: Context, process: Process, container: Optional[Container], path: str, has_unit: bool) -> str:

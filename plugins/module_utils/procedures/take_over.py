@@ -16,6 +16,7 @@ from typing import Callable, Iterator, Mapping, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import ownership
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import shards_by_host
@@ -55,7 +56,17 @@ def check_takeover(context: Context, disks: Mapping[str, Sequence[int]], from_ev
     plan_repair(context, assignment, disks, from_evidence)
 
 
-def check_directories(_context: Context, directories: Directories) -> None:
+def check_directories(context: Context, directories: Directories, daemons: Sequence[str] = ()) -> None:
+    """Refuse impossible copies, and a data directory of these former daemons that has other files. It would become private to the daemon's user."""
+    for daemon in daemons:
+        paths = context.data_dirs if daemon == "horaedb" else [context.member.data_dir]
+        for path in paths:
+            foreign = ownership.foreign_names(path, ownership.DATA[daemon], paths)
+            if foreign:
+                raise TakeoverRefused(
+                    "%s on %s also contains %s. Move these entries away, or set %s_data_dir to a new directory such as %s/%s, to which the data is copied"
+                    % (path, context.host, ", ".join(foreign[:10]), daemon, path, daemon)
+                )
     data_move.refuse([(directory["source"], directory["target"]) for directory in directories])
 
 

@@ -20,10 +20,11 @@ import pwd
 import shutil
 import subprocess
 import tempfile
-from typing import IO, Dict, Iterator, List, Sequence, Tuple
+from typing import IO, Dict, Iterator, List, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import ownership
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
@@ -207,16 +208,17 @@ def restore(archive: str, paths: Sequence[str], user: str, time: str) -> str:
     """Restore the archive. Return the path to which the previous data was moved, or "". Safe to repeat after an interruption."""
     sources = verify(archive, paths)
     refuse_mounts(paths)
-    paths = _outermost(paths)
+    nested, paths = paths, _outermost(paths)
     for path in paths:
         _unpack(archive, sources[path], path, user)
     old_dir = ""
     for path in paths:
-        old_dir = _move_old_data(path, time) or old_dir
+        foreign = ownership.foreign_names(path, ownership.DATA["horaedb"], nested)
+        old_dir = _move_old_data(path, time, foreign) or old_dir
         staged = os.path.join(path, STAGED)
-        for name in os.listdir(staged):
+        for name in set(os.listdir(staged)).difference(foreign):
             os.rename(os.path.join(staged, name), os.path.join(path, name))
-        os.rmdir(staged)
+        shutil.rmtree(staged)
         sync_file_system(path)
     return old_dir
 
@@ -267,13 +269,13 @@ def _unpack(archive: str, source: str, path: str, user: str) -> None:
 
 
 def entries(path: str) -> List[str]:
-    """Return the daemon's own entries in its directory, or nothing if the directory doesn't exist."""
+    """Return the entries that belong in a backup, or nothing if the directory doesn't exist."""
     return sorted(name for name in os.listdir(path) if name not in OWN and not name.startswith(REPLACED)) if os.path.isdir(path) else []
 
 
-def files(path: str) -> Iterator[Tuple[str, str]]:
-    """Yield the relative and the full path of each file, except the data keeper's. A link counts as a file."""
-    for entry in entries(path):
+def files(path: str, top_names: Optional[Sequence[str]] = None) -> Iterator[Tuple[str, str]]:
+    """Yield the relative and the full path of each file, except the data keeper's. A link counts as a file. top_names: by default entries()."""
+    for entry in entries(path) if top_names is None else top_names:
         top = os.path.join(path, entry)
         if os.path.islink(top) or os.path.isfile(top):
             yield entry, top
@@ -285,8 +287,8 @@ def files(path: str) -> Iterator[Tuple[str, str]]:
                 yield os.path.relpath(file, path), file
 
 
-def _move_old_data(path: str, time: str) -> str:
-    old = entries(path)
+def _move_old_data(path: str, time: str, foreign: Sequence[str]) -> str:
+    old = [name for name in entries(path) if name not in foreign]
     old_dir = os.path.join(path, REPLACED + time)
     if old:
         os.makedirs(old_dir, mode=0o700, exist_ok=True)

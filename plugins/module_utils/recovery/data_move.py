@@ -17,12 +17,13 @@ import os
 import pwd
 import shutil
 import subprocess
-from typing import List, Sequence, Tuple
+from fnmatch import fnmatch
+from typing import Iterator, List, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of, sha256_of_stream
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import kept
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import kept, ownership
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.data_copy import FINISHED, entries, files
 
@@ -44,9 +45,10 @@ def refuse(moves: Sequence[Tuple[str, str]]) -> None:
         if targets.count(os.path.realpath(target)) > 1:
             raise MoveRefused("%s is the target of several directories. Choose a different target for each" % target)
         common = os.path.commonpath([os.path.realpath(source), os.path.realpath(target)])
-        if common in (os.path.realpath(source), os.path.realpath(target)):
+        first_name = os.path.relpath(os.path.realpath(target), os.path.realpath(source)).split("/")[0]
+        if common == os.path.realpath(target) or any(fnmatch(first_name, pattern) for pattern in ownership.ANY_DATA):
             raise MoveRefused("%s and %s overlap. Choose a target outside the source directory" % (source, target))
-        if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and not _is_identical(source, target):
+        if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and (ownership.foreign_names(target) or not _is_identical(source, target)):
             raise MoveRefused("%s isn't empty. Choose another directory, or empty this one if its files aren't needed" % target)
         existing_dir = target
         while not os.path.isdir(existing_dir):
@@ -77,7 +79,7 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
         _remove_unfinished(source, target)
         _copy_finished(source, target)
         kept.remove_spare_links(source)  # cp would copy each SST file again
-        names = [os.path.join(source, name) for name in entries(source)]
+        names = [os.path.join(source, name) for name in _own_entries(source)]
         # --update skips the files that are already there.
         copy = ["cp", "--archive", "--reflink=auto", "--update", "--target-directory=" + target, *names]
         for command in ([copy] if names else []) + [["sync", "--file-system", target]]:
@@ -86,7 +88,8 @@ def move(moves: Sequence[Tuple[str, str]]) -> bool:
                 raise MoveRefused("%s can't be copied to %s: %s" % (source, target, result.stderr.strip()[-300:]))
         if not _is_identical(source, target):
             raise MoveRefused(_DIFFERS % (target, source))
-        shutil.copystat(source, target)
+        if not ownership.foreign_names(source) and not ownership.foreign_names(target):
+            shutil.copystat(source, target)
         os.unlink(os.path.join(target, FILLING))
         sync_path(target)
     return bool(pending)
@@ -108,10 +111,10 @@ def _remove_unfinished(source: str, target: str) -> None:
     """Delete the files of an interrupted run, except complete copies of files that still exist."""
     for folder in kept.folders_in([target]):
         shutil.rmtree(folder)
-    for name, file in list(files(target)):
+    for name, file in list(_own_files(target)):
         if name != FILLING and not (name.endswith(FINISHED) and _is_verified_copy(file, os.path.join(source, name))):
             os.unlink(file)
-    for entry in entries(target):
+    for entry in _own_entries(target):
         for parent, _folders, _names in os.walk(os.path.join(target, entry), topdown=False):
             if not os.path.isdir(os.path.join(source, os.path.relpath(parent, target))):
                 os.rmdir(parent)
@@ -119,7 +122,7 @@ def _remove_unfinished(source: str, target: str) -> None:
 
 def _copy_finished(source: str, target: str) -> bool:
     copied = False
-    for name, file in files(source):
+    for name, file in _own_files(source):
         copy = os.path.join(target, name)
         if name.endswith(FINISHED) and not _is_verified_copy(copy, file):
             # A running daemon deletes a file after merging it into another one.
@@ -154,12 +157,14 @@ def unused(moves: Sequence[Tuple[str, str]], paths: Sequence[str]) -> List[str]:
 
 
 def change_owner(paths: Sequence[str], user: str) -> bool:
-    """Make `user` own all files. Return True if a file had another owner."""
+    """Make `user` own the directories and the daemon's files in them. Return True if a file had another owner."""
     owner = pwd.getpwnam(user)
     changed = False
     # A missing directory is created at the daemon's next start.
     for path in map(os.path.realpath, filter(os.path.exists, paths)):
-        for entry in [path, *(os.path.join(parent, name) for parent, folders, names in os.walk(path) for name in (*folders, *names))]:
+        tops = [os.path.join(path, name) for name in ownership.own_names(path, (*ownership.ANY_DATA, ownership.LOG % "horaedb", ownership.LOG % "horaemeta"))]
+        walks = (level for top in tops if not os.path.islink(top) for level in os.walk(top))
+        for entry in [path, *tops, *(os.path.join(parent, name) for parent, folders, names in walks for name in (*folders, *names))]:
             stat = os.lstat(entry)
             if (stat.st_uid, stat.st_gid) != (owner.pw_uid, owner.pw_gid):
                 os.lchown(entry, owner.pw_uid, owner.pw_gid)
@@ -169,9 +174,17 @@ def change_owner(paths: Sequence[str], user: str) -> bool:
     return changed
 
 
+def _own_entries(path: str) -> List[str]:
+    return [name for name in ownership.own_names(path) if name in entries(path)]
+
+
+def _own_files(path: str) -> Iterator[Tuple[str, str]]:
+    return files(path, _own_entries(path))
+
+
 def _size(path: str) -> int:
     total = 0
-    for _name, file in files(path):
+    for _name, file in _own_files(path):
         # A running daemon may delete a file in the meantime.
         with contextlib.suppress(FileNotFoundError):
             total += os.lstat(file).st_size
@@ -180,7 +193,7 @@ def _size(path: str) -> int:
 
 def _is_identical(source: str, target: str) -> bool:
     """Compare names and sizes first, then the digests of all files that _copy() hasn't compared."""
-    source_files, target_files = ({name: file for name, file in files(path) if name != FILLING} for path in (source, target))
+    source_files, target_files = ({name: file for name, file in _own_files(path) if name != FILLING} for path in (source, target))
     if set(source_files) != set(target_files) or any(os.path.getsize(source_files[name]) != os.path.getsize(target_files[name]) for name in source_files):
         return False
     return all(

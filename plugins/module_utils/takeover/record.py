@@ -11,6 +11,7 @@ import os
 from dataclasses import asdict, dataclass, field
 from typing import Dict, List, Optional
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import ownership
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_move
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout, generation_of
@@ -33,6 +34,8 @@ class Record:
     is_switching: bool = False
     copies: List[List[str]] = field(default_factory=list)
     has_newer_copies: bool = False
+    # As in `owners`, for the files. In a shared directory such as /tmp, they have another owner than the directory.
+    data_owners: Dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def load(cls, host: Host, daemon: str) -> Optional[Record]:
@@ -61,7 +64,9 @@ class Record:
         if self.has_newer_copies:  # the new daemon may have acknowledged rows, or voted
             data_move.move([(target, source) for source, target in self.copies])
         for path, owner in self.owners.items():
-            host.run(["chown", "-R", "-H", owner, path])
+            entries = [os.path.join(path, name) for name in ownership.own_names(path, ownership.DATA[layout.name])]
+            host.run(["chown", owner, path])
+            host.run(["chown", "-R", self.data_owners.get(path, owner), *entries])
         self.has_newer_copies = False
         self.save(host)
         for _source, target in self.copies:

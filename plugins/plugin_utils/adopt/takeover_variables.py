@@ -42,6 +42,8 @@ def reason_to_move(path: str, former: Mapping[str, Any]) -> str:
     """Return why the data can't stay in this directory of the host, or an empty text. former: the result of the procedure examine_former."""
     if path in former["in_container"]:
         return "it belongs to the container"
+    if former["foreign"][path]:
+        return "it also contains %s, which the takeover leaves alone" % ", ".join(former["foreign"][path][:10])
     reasons = {TEMPORARY: "a reboot may delete it", HOMES: "the new unit can't read home directories"}
     return next((reason for folders, reason in reasons.items() if any(posixpath.commonpath([folder, path]) == folder for folder in folders)), "")
 

@@ -10,6 +10,11 @@
     name: horaedb.cluster.operation
     tasks_from: remove_data
   vars:
-    operation_data_paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') + [horaedb_log_dir | normpath, '/run/horaedb-data.lock'] }}"
+    operation_data_paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
     operation_data_user: "{{ horaedb_user }}"
     operation_kept: "{{ horaedb_result.kept | default([]) }}"
+    __operation_removal:
+      daemon: horaedb
+      log_dir: "{{ horaedb_log_dir | normpath }}"
+      locks: [/run/horaedb-data.lock]
+      steps: "{{ horaedb_data_keeper_result.steps | default([]) + horaedb_result.steps | default([]) }}"

@@ -10,7 +10,11 @@
     name: horaedb.cluster.operation
     tasks_from: remove_data
   vars:
-    operation_data_paths: ["{{ meta_proxy_log_dir | normpath }}"]
+    operation_data_paths: []
+    __operation_removal:
+      daemon: horaedb-meta-proxy
+      log_dir: "{{ meta_proxy_log_dir | normpath }}"
+      steps: "{{ meta_proxy_result.steps | default([]) }}"
     operation_data_user: "{{ meta_proxy_user }}"
     operation_kept: "{{ meta_proxy_result.kept | default([]) }}"
 
@@ -27,6 +31,10 @@
         name: horaedb.cluster.operation
         tasks_from: remove_data
       vars:
-        operation_data_paths: [/var/log/horaedb-https]
+        operation_data_paths: []
+        __operation_removal:
+          daemon: horaedb-https
+          log_dir: /var/log/horaedb-https
+          steps: "{{ meta_proxy_https.steps | default([]) }}"
         operation_data_user: horaedb-https
         operation_kept: "{{ meta_proxy_https.kept | default([]) }}"

@@ -12,11 +12,12 @@
       assignment: "{{ horaedb_assignment_file | horaedb.cluster.read_assignment if horaedb_assignment_file | default('') else {} }}"
   run_once: true
 
-- name: Check the target directories
-  horaedb.cluster.procedure: {name: check_directories, options: {directories: "{{ directories }}"}}
+- name: Check the data directories
+  horaedb.cluster.procedure: {name: check_directories, options: {directories: "{{ directories }}", daemons: "{{ daemons }}"}}
   vars:
     directories: "{{ preflight_result.moving | selectattr('host', 'eq', inventory_hostname) | map(attribute='directories') | flatten }}"
-  when: directories | length > 0
+    daemons: "{{ __takeover.order | selectattr('host', 'eq', inventory_hostname) | map(attribute='group') | map('replace', '_to_take_over', '') }}"
+  when: directories | length > 0 or daemons | length > 0
 
 - name: Check the daemons and the shard map
   horaedb.cluster.procedure: {name: check_takeover, options: "{{ __takeover_repair }}"}

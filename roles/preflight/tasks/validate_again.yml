@@ -26,7 +26,9 @@
       for path; do
         [ -d "$path" ] || continue
         mkdir -p -m 700 "$path/$aside"
-        find "$path" -mindepth 1 -maxdepth 1 ! -name 'replaced-*' ! -name lost+found -exec mv -t "$path/$aside" {} +
+        for name in etcd etcd.log wal manifest store cache tracing node_addresses.json shard_keeper.prom; do
+          [ ! -e "$path/$name" ] || mv -t "$path/$aside" "$path/$name"
+        done
       done
   delegate_to: "{{ item.key }}"
   loop: "{{ preflight_result.start_over | dict2items }}"

@@ -14,6 +14,10 @@
     name: horaedb.cluster.operation
     tasks_from: remove_data
   vars:
-    operation_data_paths: ["{{ shard_keeper_state_dir | normpath }}", "{{ shard_keeper_log_dir | normpath }}"]
+    operation_data_paths: ["{{ shard_keeper_state_dir | normpath }}"]
     operation_data_user: "{{ shard_keeper_user }}"
     operation_kept: "{{ shard_keeper_result.kept | default([]) }}"
+    __operation_removal:
+      daemon: horaedb-shard-keeper
+      log_dir: "{{ shard_keeper_log_dir | normpath }}"
+      steps: "{{ shard_keeper_result.steps | default([]) }}"

@@ -240,6 +240,19 @@ def test_data_is_deleted_on_request_without_following_links_in_it(tmp_path, conf
     for folder in ("disk/wal", "foreign/files"):
         (tmp_path / folder).mkdir(parents=True)
     (tmp_path / "data").symlink_to("disk")
-    (tmp_path / "disk/link").symlink_to("../foreign")
+    (tmp_path / "disk/wal/link").symlink_to("../../foreign")
     run(Context(SimpleNamespace(), "db1", FakeMachine(), check_mode), "remove_data", {"user": "x", "paths": [str(tmp_path / "data")], "confirmed": confirmed})
     assert (tmp_path / "foreign/files").exists() and len(list(tmp_path.iterdir())) == (1 if deleted else 3)
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_only_the_daemons_entries_are_deleted_and_each_is_listed(tmp_path, check_mode):
+    own, foreign = ["data/wal/0", "data/disk/store/0", "logs/horaedb.log.1"], ["data/other-app/orders.db", "data/etcd/member", "data/cache/apt", "logs/wal"]
+    for name in own + foreign:
+        (tmp_path / name).mkdir(parents=True)
+    context = Context(SimpleNamespace(), "db1", FakeMachine(), check_mode)
+    options = {"daemon": "horaedb", "paths": [str(tmp_path / "data"), str(tmp_path / "data/disk")], "log_dir": str(tmp_path / "logs")}
+    run(context, "remove_data", {"user": "x", "confirmed": True, **options})
+    assert [name for name in own + foreign if (tmp_path / name).exists()] == own * check_mode + foreign
+    listed = [line.partition("%s/" % tmp_path)[2] for line in context.messages[0].splitlines()[1:]]
+    assert listed == ["logs/horaedb.log.1", "data/disk/store", "data/disk", "data/wal"] and "other-app" in context.messages[1]

@@ -9,7 +9,7 @@ import subprocess
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_move
+from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, data_move
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.data_move import MoveRefused
 
 ROWS = b"rows" * 1000
@@ -158,3 +158,24 @@ def test_the_new_owner_gets_the_target_of_a_linked_directory(old_dir: pathlib.Pa
     monkeypatch.setattr(os, "lchown", lambda path, *_owner: changed.append(path))
     data_move.change_owner([str(tmp_path / "link")], "new")
     assert changed[0] == str(old_dir)
+
+
+def test_files_of_other_programs_are_left_alone_in_both_directions(old_dir):
+    foreign, target = old_dir / "orders.db", old_dir / "horaedb"
+    foreign.write_text("orders")
+    before = foreign.stat()
+    data_move.refuse(moves(old_dir, target))
+    data_move.move(moves(old_dir, target))
+    (target / "manifest").write_bytes(b"newer")
+    data_move.move(moves(target, old_dir))
+    data_move.change_owner([str(old_dir)], "nobody")
+    assert sorted(os.listdir(target)) == ["manifest", "store"] and (old_dir / "manifest").read_bytes() == b"newer"
+    assert foreign.stat() == before and (old_dir / "store/0/1.sst").owner() == "nobody"
+
+
+def test_a_restore_leaves_files_of_other_programs_alone(old_dir, tmp_path):
+    (old_dir / "orders.db").write_text("old")
+    archive, _size = data_copy.save([str(old_dir)], str(tmp_path / "copies"), "copy")
+    (old_dir / "orders.db").write_text("new")
+    replaced = data_copy.restore(archive, [str(old_dir)], getpass.getuser(), "now")
+    assert (old_dir / "orders.db").read_text() == "new" and sorted(os.listdir(replaced)) == ["manifest", "store"]
