@@ -18,8 +18,9 @@ from __future__ import annotations
 import contextlib
 import os
 import time
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
-from typing import Callable, Dict, Optional, Sequence, Tuple
+from typing import Callable, Dict, List, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Patience
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
@@ -55,6 +56,8 @@ SLICE = 15.0
 BATCH = 1024 * MIB
 # The shard is closed after a copy that took less than CAUGHT_UP seconds, or after ROUNDS copies.
 CAUGHT_UP, ROUNDS = 0.5, 5
+# A row is read from this many tables, of at most this many bytes.
+SAMPLES, SAMPLE_SIZE = 3, 512 * MIB
 
 
 def begin_move(context: Context, shard: int, source: str) -> None:
@@ -64,6 +67,7 @@ def begin_move(context: Context, shard: int, source: str) -> None:
     with work_lock.locked():
         files = _files(context, shard)
         refuse_foreign_files(context, files, shard)
+        refuse_links(context, files)
         _change(context, lambda record: record.with_move(move))
         _own_move(context)
         remove_files(context, files)
@@ -73,7 +77,7 @@ def begin_move(context: Context, shard: int, source: str) -> None:
 
 
 def offer_shard(context: Context, port: int) -> None:
-    _own_move(context)
+    refuse_links(context, _files(context, _own_move(context)[0]))
     if roots(context.node) and context.may_change():
         channel.close(context.machine)
         channel.install_key(context.node, context.transfer_key)
@@ -138,7 +142,7 @@ def end_move(context: Context, routes_are_new: bool = False) -> None:
         is_first = context.node.name == move.source or context.topology.node_named(move.source) is None
         if is_moved and is_first:
             tables.refresh_routes(() if routes_are_new else context.topology.nodes, entries, context.login, context.wait_timeout)
-            tables.read_all(context.node, entries, context.login, context.wait_timeout)
+            tables.read_all(context.node, entries, context.login, context.wait_timeout, sample_tables(context.node, move.shard, entries))
         if owner != context.node:
             refuse_open_shard(context, move.shard)
             remove_files(context, files, was_here=is_moved)
@@ -161,6 +165,18 @@ def refuse_foreign_files(context: Context, files: ShardFiles, shard: int) -> Non
             "%s already has files of shard %d, such as %s. Move them out of its data directory, restart it with horaedb.cluster.restart, and run the same "
             "command again." % (context.host, shard, path)
         )
+
+
+def refuse_links(context: Context, files: ShardFiles) -> None:
+    link = files.first_link()
+    if link:
+        raise MoveFailed("%s on %s is a link, which rsync may skip. Mount its target there instead (mount --bind)." % (link, context.host))
+
+
+def sample_tables(node: Node, shard: int, entries: Sequence[TableEntry]) -> List[TableEntry]:
+    """Return the smallest tables that have SST files."""
+    sizes = {entry: size_of(path for part in ShardFiles(node, shard, [entry]).rows for path in part.paths) for entry in entries}
+    return sorted((entry for entry in entries if 0 < sizes[entry] <= SAMPLE_SIZE), key=sizes.__getitem__)[:SAMPLES]
 
 
 def refuse_open_shard(context: Context, shard: int) -> None:
@@ -202,7 +218,7 @@ def compare_rows(link: Channel, files: ShardFiles, progress: Dict[str, str]) -> 
             progress["compared"], size = pending.pop()
             names.append(os.path.relpath(progress["compared"], files.rows[0].destination))
             batch_size += size
-        link.compare_rows(files.rows[0], names)
+        link.compare_rows(files.rows[0], names, batch_size)
     return sum(size for _path, size in pending)
 
 
@@ -226,20 +242,27 @@ def catch_up(link: Channel, files: ShardFiles, leader: Leader) -> float:
 
 
 def copy_the_rest(link: Channel, leader: Leader, shard: int) -> Sequence[TableEntry]:
-    """Copy the closed shard until the digests of its logs and manifests match, and return its tables.
+    """Copy the closed shard until the digests of its logs and manifests match and no file of the source's list is missing. Return its tables.
 
     A write that began before the shard was closed may still reach the log. The manifests are copied first, so all their SST files are complete.
     """
     entries = leader.tables(shard)[shard]
-    link.copy_state(ShardFiles(link.target, shard, entries).state)
+    with ThreadPoolExecutor() as pool:
+        listing = pool.submit(link.list_source)
+        link.copy_state(ShardFiles(link.target, shard, entries).state)
+    source_sizes, missing = listing.result(), []
     for _round in range(ROUNDS):
         files, copied_entries = ShardFiles(link.target, shard, entries), entries
         link.copy_rows(files.rows)
         changes, entries = link.copy_state(files.state), leader.tables(shard)[shard]
-        if not changes and set(entries) == set(copied_entries):
+        missing = files.not_copied(source_sizes)
+        if not changes and not missing and set(entries) == set(copied_entries):
             if entries and files.logs and not any(walk(path for part in files.state for path in part.paths)):
                 raise MoveFailed("%s has no files of shard %d. Check that its disk is mounted." % (link.source.host, shard))
             return entries
+        source_sizes = link.list_source()  # a compaction may have deleted files
+    if missing:
+        raise MoveFailed("rsync didn't copy %d files of %s, such as %s, so the shard stays there." % (len(missing), link.source.host, missing[0]))
     raise MoveFailed("The files of shard %d still change on %s after it was closed. Run the same command again." % (shard, link.source.host))
 
 

@@ -16,6 +16,7 @@ import contextlib
 import math
 import os
 import pwd
+import re
 import shutil
 import signal
 import subprocess
@@ -23,10 +24,11 @@ import tempfile
 import time
 from dataclasses import dataclass
 from functools import partial
-from typing import Iterator, List, Optional, Sequence
+from typing import Dict, Iterator, List, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.files import Part, roots
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import RESERVE, MoveFailed, size_text
@@ -40,11 +42,19 @@ SOCAT = ("socat", "-b65536")
 SILENCE = 30
 # rsync's exit code if compaction has deleted a file in the meantime.
 VANISHED = 24
+# Bytes per second that a busy disk still reads. rsync is silent while it computes digests.
+SLOWEST_READ = 4 << 20
+# The source lists its files without rsync, some versions of which skip a linked folder without an error.
+LIST_SCRIPT = """cd %s || exit
+find -L %%s -ignore_readdir_race \\( -name %s -o -name lost+found \\) -prune -o -type f -printf '%%%%s %%%%p\\n' >list/files
+""" % (FOLDER, KEPT)
 
 
 def install_key(node: Node, key: str) -> None:
     os.makedirs(FOLDER, mode=0o750)
     _share(node, FOLDER, 0o750)
+    os.mkdir(FOLDER + "/list")
+    _share(node, FOLDER + "/list", 0o770)
     _write(node, "key.pem", key)
 
 
@@ -54,6 +64,8 @@ def offer(machine: Host, node: Node, port: int) -> None:
     for name, path in roots(node).items():
         os.symlink(path, os.path.join(FOLDER, name))
     modules = "".join("[%s]\npath = %s/%s\n" % (name, FOLDER, name) for name in roots(node))
+    _write(node, "list.sh", LIST_SCRIPT % " ".join(roots(node)))
+    modules += "[list]\npath = %s/list\npre-xfer exec = /bin/sh %s/list.sh\n" % (FOLDER, FOLDER)
     _write(node, "rsyncd.conf", "use chroot = no\nread only = yes\nreverse lookup = no\nlog file = /dev/null\n" + modules)
     listener = "OPENSSL-LISTEN:%d,fork,reuseaddr,%s" % (port, _tls_options())
     server = "EXEC:rsync --server --daemon --config=%s/rsyncd.conf ." % FOLDER
@@ -101,9 +113,17 @@ class Channel:
         compression = ["--compress", "--compress-level=1"] if self.limit else []
         return self._run_all(parts, "--delete-before", "--checksum", "--inplace", "--sparse", "--block-size=131072", *compression)
 
-    def compare_rows(self, part: Part, names: Sequence[str]) -> None:
-        """Compare the digests of these files, and copy them again if they differ."""
-        self._run(part, ["--checksum", "--ignore-missing-args", "--files-from=-"], names)
+    def compare_rows(self, part: Part, names: Sequence[str], size: int) -> None:
+        """Compare the digests of these files, and copy them again if they differ. size: their bytes."""
+        self._run(part, ["--checksum", "--ignore-missing-args", "--files-from=-", "--timeout=%d" % (SILENCE + size // SLOWEST_READ)], names)
+
+    def list_source(self) -> Dict[str, int]:
+        """Return the size of each file on the source, by a path that begins with its root."""
+        if not roots(self.source):
+            return {}
+        self._run(Part("list", [], FOLDER + "/list"), ["--dirs", "--ignore-times", "--whole-file", "--no-perms"], [])
+        with open(FOLDER + "/list/files", encoding="utf-8", errors="surrogateescape") as stream:
+            return {path: int(size) for size, path in re.findall(r"^(\d+) (.+)$", stream.read(), re.MULTILINE)}
 
     def _run_all(self, parts: Sequence[Part], *options: str) -> List[str]:
         arguments = [*options, "--recursive", "--include-from=-", "--exclude=*"]
@@ -120,7 +140,7 @@ class Channel:
             names.writelines(line + "\n" for line in lines)
             names.seek(0)
             with subprocess.Popen(command, stdin=names, stdout=output, stderr=output, cwd="/", start_new_session=True) as process:
-                self._watch(process, roots(self.target)[part.root])
+                self._watch(process, roots(self.target).get(part.root, ""))
             output.seek(0)
             printed = output.read().splitlines()
         if process.returncode not in (0, VANISHED):
@@ -138,7 +158,7 @@ class Channel:
             while process.poll() is None:
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     process.wait(0.02)
-                if shutil.disk_usage(folder).free < RESERVE:
+                if folder and shutil.disk_usage(folder).free < RESERVE:
                     raise MoveFailed(
                         "%s on %s has less than %s free, so the shard stays on %s. Free space there and run the same command again."
                         % (folder, self.target.host, size_text(RESERVE), self.source.host)

@@ -18,7 +18,7 @@ import json
 import os
 import shutil
 from dataclasses import dataclass
-from typing import Dict, Iterable, Iterator, List, Optional, Sequence, Tuple
+from typing import Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import TableEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
@@ -146,6 +146,23 @@ class ShardFiles:
     def unblock(self) -> None:
         for log in filter(os.path.isfile, self.logs):
             os.unlink(log)
+
+    def first_link(self) -> Optional[str]:
+        """Return a symbolic link between a root and the shard's folders, if there is one."""
+        for part in (*self.rows, *self.state):
+            for folder in part.folders:
+                while folder:
+                    if os.path.islink(os.path.join(self._roots[part.root], folder)):
+                        return os.path.join(self._roots[part.root], folder)
+                    folder = os.path.dirname(folder)
+        return None
+
+    def not_copied(self, source_sizes: Mapping[str, int]) -> List[str]:
+        """Return the shard's files in the source's list whose copy is missing or shorter. An SST file may have grown since the listing."""
+        parts = (*self.rows, *self.state)
+        folders = {"%s/%s" % (part.root, folder) for part in parts for folder in part.folders}
+        sizes = {part.root + path[len(part.destination) :]: stat.st_size for part in parts for path, stat in walk(part.paths)}
+        return sorted(path for path, size in source_sizes.items() if os.path.dirname(path) in folders and sizes.get(path, -1) < size)
 
     def first_file(self) -> Optional[str]:
         """Return one of the tables' files in the store, if there are any."""

@@ -24,6 +24,7 @@ PART = re.compile(r"__(.+)_[0-9]+")
 REFRESH = "ALTER TABLE `%s` MODIFY SETTING refresh_routes='true'"
 # This needs the route and the open table. With LIMIT 1, HoraeDB read from every SST file, which took 18 s for 2 GB.
 READ = "SELECT * FROM `%s` LIMIT 0"
+READ_ROW = "SELECT * FROM `%s` LIMIT 1"
 # Seconds for the first answer to REFRESH. Later attempts wait longer.
 FIRST_ATTEMPT = 0.3
 
@@ -40,11 +41,14 @@ def refresh_routes(nodes: Iterable[Node], tables: Iterable[TableEntry], login: O
     run_parallel({node: partial(refresh, node) for node in nodes}, 3 * timeout * len(parents))
 
 
-def read_all(node: Node, tables: Iterable[TableEntry], login: Optional[Login], timeout: float) -> None:
-    """Query each table through this node. Raises MoveFailed."""
+def read_all(node: Node, tables: Iterable[TableEntry], login: Optional[Login], timeout: float, samples: Iterable[TableEntry] = ()) -> None:
+    """Query each table through this node, and read from the SST files of the samples. Raises MoveFailed."""
     parents = _parents(tables)
     for name in (*parents, *(table.name for table in tables if not PART.fullmatch(table.name))):
         _execute(node, READ, name, login, timeout, is_parent=name in parents)
+    for table in samples:
+        if not PART.fullmatch(table.name):
+            _execute(node, READ_ROW, table.name, login, timeout, is_parent=False)
 
 
 def _parents(tables: Iterable[TableEntry]) -> List[str]:

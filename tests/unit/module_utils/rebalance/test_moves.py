@@ -13,6 +13,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import 
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance import channel, files, tables
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import MoveFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.tables import read_all
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment, node_count
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.shard_map import MapRefused
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, work_lock
@@ -77,6 +78,9 @@ class Site:
             self.while_closed.pop(0)()
         return changes
 
+    def list_source(self, link):
+        return {path[len(link.source.data_dir) + 1 :]: stat.st_size for path, stat in files.walk([link.source.data_dir])}
+
     def tables(self, *shards):
         return dict.fromkeys(shards, (TableEntry(7, "cpu"),))
 
@@ -102,6 +106,7 @@ def site(tmp_path, monkeypatch):
         (assignment, "read", lambda *_arguments: site.record),
         (assignment, "change", site.change),
         (channel.Channel, "_run_all", lambda link, parts, *_options: site.copy(link, parts)),
+        (channel.Channel, "list_source", lambda link: site.list_source(link)),
         (tables, "refresh_routes", lambda nodes, *_arguments: site.refreshed.extend(node.host for node in nodes)),
         (HoraeDB, "shards", lambda api: {3: "Ready"} if any(site.topology.node(host).http.url == api.url for host in site.serving) else {}),
         (Context, "horaedb", property(lambda context: SimpleNamespace(restart_unchanged=lambda **_options: site.restarts.append(context.host)))),
@@ -153,6 +158,38 @@ def test_a_failure_before_the_change_of_the_owner_undoes_the_move(site, reason):
     with pytest.raises(MoveFailed, match=reason):
         site.move()
     assert (site.files("db1"), site.files("db2"), site.serving, site.record.moving) == (FILES, [], {"db1"}, None)
+
+
+def test_a_copy_that_skips_files_without_an_error_is_undone(site, monkeypatch):
+    monkeypatch.setattr(channel.Channel, "copy_rows", nothing)
+    with pytest.raises(MoveFailed, match="rsync didn't copy"):
+        site.move()
+    assert (site.files("db1"), site.serving) == (list(FILES), {"db1"})
+
+
+@pytest.mark.parametrize("host", ["db1", "db2"])
+def test_a_link_below_a_root_is_refused(site, host):
+    schema = site.folder / host / "store/0"
+    schema.mkdir(exist_ok=True)
+    schema.symlink_to(schema.rename(site.folder / "elsewhere"))
+    with pytest.raises(MoveFailed, match="store/0 on %s is a link" % host):
+        move_shard.begin_move(site.on("db2"), 3, "db1")
+        move_shard.offer_shard(site.on("db1"), 0)
+
+
+def test_the_old_files_stay_if_no_row_can_be_read(site, monkeypatch):
+    monkeypatch.setattr(tables, "read_all", read_all)
+    monkeypatch.setattr(tables, "_execute", lambda _node, statement, *_more, **_options: statement == tables.READ_ROW and fail())
+    with pytest.raises(MoveFailed):
+        site.move()
+    assert site.files("db1") == list(FILES)
+
+
+def test_the_silence_of_a_comparison_grows_with_its_size(monkeypatch):
+    calls = []
+    monkeypatch.setattr(channel.Channel, "_run", lambda _link, _part, options, _names: calls.extend(options))
+    channel.Channel(None, None, 0).compare_rows(None, [], 2 << 30)
+    assert "--timeout=542" in calls
 
 
 def test_a_source_without_files_is_refused(site):
