@@ -62,13 +62,16 @@ class ActionModule(ActionBase):
             raise TakeoverRefused(WITHOUT_META)
         storage = takeover_variables.storage_keys(daemon, {**defaults(daemon), **adoption.variables})
         directories = {key: path for key, path in storage.items() if key.endswith("dir")}
-        former = self._run_procedure("examine_former", directories=directories)["former"]
+        reader = Variables(self._task, self._variables, self._loader)
+        # Preflight refuses values of another type later.
+        choices = reader.of(self._host, {"horaedb_takeover_include": [], "horaedb_takeover_exclude": []}).values()
+        include, exclude = (list(map(str, names)) if isinstance(names, list) else [] for names in choices)
+        former = self._run_procedure("examine_former", directories=directories, include=include, exclude=exclude)["former"]
         if daemon == "horaedb" and former["version"] not in keys.versions(daemon):
             raise TakeoverRefused(
                 "HoraeDB has the version %s, but this collection knows the configuration and the files of %s. Run such a version first"
                 % (former["version"] or "unknown", ", ".join(keys.versions(daemon)))
             )
-        reader = Variables(self._task, self._variables, self._loader)
         folder = self._variables["hostvars"][reader.hosts("horaemeta", None)[0]].get("inventory_dir")
         if not folder or not os.path.isdir(folder):
             raise TakeoverRefused("the inventory has no folder for the variables. Pass a file or a folder with -i")

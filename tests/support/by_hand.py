@@ -59,7 +59,7 @@ WantedBy=multi-user.target
 """
 # Removes the former daemons and the collection's, so that the next test can use the hosts.
 CLEAN = r"""
-rm -rf /etc/rc.local /etc/cron.d/horae /etc/systemd/system/podman-restart.service.d
+rm -rf /etc/systemd/system/horae*.service.d /etc/rc.local /etc/cron.d/horae /etc/systemd/system/podman-restart.service.d
 for unit in /etc/systemd/system/*horae*.service; do [ ! -e "$unit" ] || { systemctl disable --no-reload "${unit##*/}"; rm "$unit"; }; done
 systemctl stop --no-block '*horae*'
 pkill -KILL -x 'horae(meta-serve|db-server)|etcd'
@@ -139,7 +139,9 @@ class ByHand:
         on.check_output("printf %%s %s >%s", (MEMBER if daemon == "horaemeta" else NODE) % values, config)
         count = "DEFAULT_CLUSTER_NODE_COUNT=%d" % len(self.cluster.nodes)
         environment = count if daemon == "horaemeta" else "HORAEDB_SERVER_ADDR=" + values["address"]
-        command = "%s/%s-server --config %s" % ("/usr/bin" if self._image else "/usr/local/bin", daemon, config)
+        # Go's flags may have a single dash.
+        flag = "-config" if daemon == "horaemeta" and self._style == "shell" else "--config"
+        command = "%s/%s-server %s %s" % ("/usr/bin" if self._image else "/usr/local/bin", daemon, flag, config)
         if self._style == "unit":
             # The members' units have the name that the collection uses.
             unit = "horaemeta" if daemon == "horaemeta" else "my-horaedb"

@@ -51,6 +51,34 @@ def test_one_host_from_a_shell(by_hand, cluster):
     assert site.done("takeover").changed == 0
 
 
+NEIGHBOURS = """
+install -D -o ops /etc/hostname /data/horaedb0/other-app/orders.db && chown root: /data/horaedb0 && chmod 755 /data/horaedb0
+echo 'job_name: horaedb-server' >/data/jobs.yml
+printf '[Service]\\nExecStart=/usr/bin/tail -f /data/jobs.yml\\n' >/etc/systemd/system/horae-scraper.service && systemctl start horae-scraper
+echo 'exec horaedb-server' >~ops/start.sh && chmod +x ~ops/start.sh && mkdir -p /etc/cron.d
+printf '@reboot ops ~/start.sh\\n@daily root pgrep horaedb-server\\n' >/etc/cron.d/horae
+"""
+
+
+def test_other_programs_are_left_alone(by_hand, cluster, machines):
+    site, host = by_hand(on_one_host(cluster, "meta1")).start("unit"), machines.on("meta1")
+    host.check_output(NEIGHBOURS)
+    neighbours = "stat -c '%n %U %a' /data/horaedb0 /data/horaedb0/other-app/*; systemctl show -p MainPID horae-scraper; grep daily /etc/cron.d/horae"
+    before, plan = host.check_output(neighbours), site.plan().output
+    assert all(words in plan for words in ("also contains other-app", "leave horae-scraper.service alone", "its line in /etc/cron.d/horae:1"))
+    site.write_inventory(horaedb_data_dir="/data/horaedb0")
+    refused = site.run("takeover")
+    assert refused.rc != 0 and "also contains other-app" in refused.output
+    site.write_inventory(horaedb_data_dir="/data/horaedb0/horaedb")
+    site.done("takeover")
+    site.rows.assert_kept()
+    host.check_output("touch /data/horaedb0/horaedb/notes")
+    consent = {"horaedb_cluster_destroy": "defaultCluster", "horaedb_cluster_destroy_data": True}
+    assert "delete /data/horaedb0/horaedb/store" in site.done("destroy", "--check", variables=consent).output
+    site.done("destroy", variables=consent)
+    assert host.check_output("ls -A /data/horaedb0/horaedb") == "notes" and host.check_output(neighbours) == before
+
+
 def test_units_through_sudo(by_hand, cluster):
     site = by_hand().start("unit")
     site.write_inventory(ansible_user="ops", ansible_become=True)

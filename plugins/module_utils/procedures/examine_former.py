@@ -42,11 +42,11 @@ def resume_former(context: Context, daemon: str) -> Dict[str, Any]:
         return {"former": {"pid": the_process(daemon).pid}}
 
 
-def examine_former(context: Context, daemon: str, directories: Mapping[str, str]) -> Dict[str, Any]:
+def examine_former(context: Context, daemon: str, directories: Mapping[str, str], include: Sequence[str] = (), exclude: Sequence[str] = ()) -> Dict[str, Any]:
     """Describe the running daemon without secrets. directories: key of its configuration -> its data directory, as the process names it."""
     host, process = context.machine, the_process(daemon)
     container = processes.container_of(host, process)
-    former = FormerDaemon.examine(host, daemon, process, container)
+    former = FormerDaemon.examine(host, daemon, process, container, include, exclude)
     if container:
         container.refuse_other_ports()
     paths = {key: os.path.normpath(os.path.join(former.directory, path)) for key, path in directories.items()}
@@ -63,6 +63,9 @@ def examine_former(context: Context, daemon: str, directories: Mapping[str, str]
         "program": program,
         "version": version[1] if version else "",
         "starters": former.describe_starters(),
+        "suspects": former.suspects,
+        "candidates": [*former.units, *former.line_names, *former.suspects],
+        "choices": {"include": include, "exclude": exclude},
         "directories": on_host,
         "foreign": {path: _foreign_names(daemon, path, list(on_host.values())) for path in on_host.values()},
         "in_container": [on_host[key] for key, path in paths.items() if container and not _is_bound(container, path)],
@@ -78,7 +81,8 @@ def record_former(context: Context, daemon: str, former: Mapping[str, Any]) -> N
     host, process = context.machine, the_process(daemon)
     owners = {path: "%d:%d" % (os.stat(path).st_uid, os.stat(path).st_gid) for path in former["directories"].values()}
     directories = (context.member if daemon == "horaemeta" else context.node).directories
-    record = Record(FormerDaemon.examine(host, daemon, process, processes.container_of(host, process)), owners, directories[daemon + "_install_dir"])
+    examined = FormerDaemon.examine(host, daemon, process, processes.container_of(host, process), **former["choices"])
+    record = Record(examined, owners, directories[daemon + "_install_dir"])
     stats = {path: os.stat(os.path.join(path, name)) for path in owners for name in ownership.own_names(path, ("store", "wal"))}
     record.data_owners = {path: "%d:%d" % (stat.st_uid, stat.st_gid) for path, stat in stats.items()}
     record.former.files.append("%s/%s.toml" % (directories[daemon + "_config_dir"], daemon))

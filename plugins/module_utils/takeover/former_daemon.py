@@ -10,15 +10,17 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import signal
 import subprocess
 from dataclasses import dataclass, field
-from typing import Dict, List, Optional, Sequence
+from typing import Dict, List, Mapping, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import processes, starters
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.commands import Command
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.places import FOLDER
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.processes import Container, Process, TakeoverRefused
 
@@ -39,9 +41,10 @@ ExecStart=/bin/sh -c 'podman ps -aq --no-trunc --filter restart-policy=always | 
 
 @dataclass
 class FormerDaemon:
-    """name: horaemeta or horaedb. active: the units that are running. lines: see starters.find_lines(). files: paths that it has to give up.
+    """name: horaemeta or horaedb. active: the running units that have started it. lines: file and text of the lines that start it.
+    files: paths that it has to give up. suspects: units and lines that stay, because they only mention it or the operator has excluded them.
 
-    The fields from `command` on start a process without a unit or a container. The environment may contain secrets.
+    The fields from `command` to `gid` start a process without a unit or a container. The environment may contain secrets.
     """
 
     name: str
@@ -58,19 +61,41 @@ class FormerDaemon:
     output: str = ""
     uid: int = 0
     gid: int = 0
+    line_names: List[str] = field(default_factory=list)
+    suspects: List[str] = field(default_factory=list)
 
     @classmethod
-    def examine(cls, host: Host, name: str, process: Process, container: Optional[Container]) -> FormerDaemon:
-        names = [container.name, container.details["Id"]] if container else []
-        units = starters.find_units(host, process, starters.start_pattern(name + "-server", names))
+    def examine(
+        cls, host: Host, name: str, process: Process, container: Optional[Container], include: Sequence[str] = (), exclude: Sequence[str] = ()
+    ) -> FormerDaemon:
+        """Find the starters. include and exclude: the operator's decisions, by the names in the plan."""
+        program, names = name + "-server", [container.name, container.details["Id"]] if container else []
+
+        def is_starter(starter: str, command: Command, targets: Sequence[str]) -> bool:
+            return starter not in exclude and (command.starts(program, targets) or (starter in include and command.mentions(program)))
+
+        commands, boot_lines = starters.unit_commands(host, process), list(starters.boot_lines())
+        if container:  # a container isn't a part of the unit that has started it
+            owners = [unit for unit, command in commands.items() if is_starter(unit, command, names) or _composes(command, container, program)]
+            owners = [unit for unit in owners if unit not in exclude]
+        else:
+            owners = [unit for unit, command in commands.items() if unit == process.service and _has_started(host, unit, command, process, program)]
+        for unit in set(owners).intersection(exclude):
+            raise TakeoverRefused("%s runs %s and would start it again. Remove it from horaedb_takeover_exclude" % (unit, program))
+        units = [unit for unit, command in commands.items() if unit in owners or is_starter(unit, command, names)]
+        lines = [line for line in boot_lines if is_starter(line.name, line.command, [*names, *units])]
+        others = {unit: command for unit, command in commands.items() if unit not in units}
+        others.update({line.name: line.command for line in boot_lines if line not in lines})
         states = {unit: starters.unit_property(host, unit, "UnitFileState") for unit in units}
         former = cls(
             name,
             units=units,
             files=[path for unit in units for path in _files_of(host, unit)],
-            active=[unit for unit in units if starters.unit_property(host, unit, "ActiveState") in ("active", "activating")],
+            active=[unit for unit in owners if starters.unit_property(host, unit, "ActiveState") in ("active", "activating")],
             enabled=[unit for unit in units if states[unit] == "enabled"],
-            lines=starters.find_lines(starters.start_pattern(name + "-server", [*names, *units])),
+            lines=[[line.file, line.text] for line in lines],
+            line_names=[line.name for line in lines],
+            suspects=[other for other, command in others.items() if command.mentions(program) or command.starts(program, [*names, *units])],
             container=container.summary if container else {},
             command=process.words("cmdline"),
             executable=process.link("exe"),
@@ -81,6 +106,7 @@ class FormerDaemon:
             gid=int(process.status("Gid")),
         )
         former._refuse_unknown_starters(process, [unit for unit in units if states[unit] == "generated"])
+        former._refuse_shared_unit(commands)
         return former
 
     @property
@@ -95,7 +121,7 @@ class FormerDaemon:
         """Describe everything that disable() turns off."""
         container = ["the container %(name)s of %(engine)s with the restart policy %(restart)s" % self.container] if self.container else []
         # A line may contain a secret.
-        return [*("the unit " + unit for unit in self.units), *container, *dict.fromkeys("its line in " + file for file, _line in self.lines)]
+        return [*("the unit " + unit for unit in self.units), *container, *("its line in " + name for name in self.line_names)]
 
     def disable(self, host: Host) -> None:
         """Prevent its start at the next boot. The process keeps running."""
@@ -190,8 +216,7 @@ class FormerDaemon:
 
     def _scripts(self, daemon: Process) -> List[Process]:
         """Return the parent if it is a script that may start the daemon again."""
-        pattern = starters.start_pattern(self.program)
-        return [parent for parent in daemon.ancestors[:1] if starters.starts(" ".join(parent.words("cmdline")), pattern, parent.link("cwd") or "/")]
+        return [parent for parent in daemon.ancestors[:1] if Command(" ".join(parent.words("cmdline")), parent.link("cwd") or "/").mentions(self.program)]
 
     def _refuse_unknown_starters(self, process: Process, generated_units: Sequence[str]) -> None:
         parent = next((parent.status("Name") for parent in process.ancestors), "systemd")
@@ -200,8 +225,11 @@ class FormerDaemon:
         starter = starter or ("" if self.active or self.container or parent in HARMLESS_PARENTS else parent)
         if starter:
             raise TakeoverRefused("%s is started by %s, which this playbook can't disable. Start it by a system unit first" % (self.program, starter))
+
+    def _refuse_shared_unit(self, commands: Mapping[str, Command]) -> None:
         other_program = "horaedb-server" if self.name == "horaemeta" else "horaemeta-server"
-        shared = [other.service for other in processes.running(other_program) if other.service in self.active]
+        others = processes.running(other_program)
+        shared = [unit for unit in self.active for other in others if unit == other.service or (self.container and commands[unit].mentions(other_program))]
         if shared:
             raise TakeoverRefused("%s runs both daemons, so they can't be stopped one at a time. Give each its own unit first" % shared[0])
 
@@ -221,6 +249,17 @@ class FormerDaemon:
 
     def _kept(self, path: str) -> str:
         return os.path.join(self.folder, os.path.basename(path))
+
+
+def _has_started(host: Host, unit: str, command: Command, process: Process, program: str) -> bool:
+    """Return True if the unit that contains the process exists to run it, unlike sshd's or a supervisor's."""
+    has_plain_parent = all(parent.status("Name") in HARMLESS_PARENTS or parent.status("Name").endswith(".sh") for parent in process.ancestors[:1])
+    return starters.unit_property(host, unit, "MainPID") == str(process.pid) or command.starts(program) or (has_plain_parent and command.mentions(program))
+
+
+def _composes(command: Command, container: Container, program: str) -> bool:
+    labels = (container.details.get("Config") or {}).get("Labels") or {}
+    return "com.docker.compose.project" in labels and bool(re.search(r"compose .*\bup\b", command.text)) and command.mentions(program)
 
 
 def _files_of(host: Host, unit: str) -> List[str]:

@@ -16,7 +16,8 @@ from typing import Any, Dict, List, Optional
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
 
-ENGINES = ("docker", "podman")
+# With the package podman-docker, the command docker is podman too.
+ENGINES = ("podman", "docker")
 # Linux shortens the name of a process.
 NAME_LENGTH = 15
 

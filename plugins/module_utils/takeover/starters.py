@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Find the units and the lines of cron and rc.local that start a daemon, and turn these lines off and on."""
+"""List the units and the lines of cron and rc.local that may start a daemon, and turn these lines off and on."""
 
 from __future__ import annotations
 
@@ -10,50 +10,57 @@ import glob
 import os
 import re
 import shutil
-from typing import List, Pattern, Sequence
+from typing import Dict, Iterator, NamedTuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.commands import LINE, Command
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.processes import Process, read_text
 
 UNITS = "/etc/systemd/system"
 BOOT_FILES = ("/etc/rc.local", "/etc/rc.d/rc.local", "/etc/crontab", "/etc/cron.d/*", "/var/spool/cron/*", "/var/spool/cron/crontabs/*")
-# Bytes. Larger files aren't start scripts.
-SCRIPT_SIZE = 1 << 16
-# A line with its continuation lines.
-_LINE = re.compile(r"^(?:.*\\\n)*.+", re.MULTILINE)
 
 
-def start_pattern(program: str, names: Sequence[str] = ()) -> Pattern[str]:
-    """Match a command that runs the program, or that starts a container or a unit with one of these names."""
-    by_name = [r"\b(run|start|restart)\b.*(?<![\w./-])%s(\.service)?(?![\w./:-])" % re.escape(re.sub(r"\.service$", "", name)) for name in names]
-    return re.compile("|".join([r"%s(?![\w./-])" % re.escape(program), *by_name]))
+class BootLine(NamedTuple):
+    """name: the file and the number of the line. The text may contain a secret."""
+
+    name: str
+    file: str
+    text: str
+    command: Command
 
 
-def starts(command: str, pattern: Pattern[str], folder: str = "/") -> bool:
-    """Return True if the command, or a script that it names, matches. folder: the base of relative paths."""
-    words = re.findall(r"[\w./+-]+", command)
-    folders = [folder, *(word for word in words if word.startswith("/") and os.path.isdir(word))]
-    paths = {os.path.join(base, word) for word in words for base in folders}
-    scripts = [read_text(path) for path in paths if os.path.isfile(path) and os.path.getsize(path) < SCRIPT_SIZE and not path.endswith((".log", ".out"))]
-    return any(pattern.search(line.replace("\\\n", " ")) for text in (command, *scripts) for line in _commands(text))
-
-
-def find_units(host: Host, process: Process, pattern: Pattern[str]) -> List[str]:
-    """Return the units that start the daemon, running or not. The process may also be a part of sshd's or cron's unit."""
+def unit_commands(host: Host, process: Process) -> Dict[str, Command]:
+    """Return the command of each local unit, and of the process's unit, which may also be sshd's or cron's."""
     names = {os.path.basename(path) for path in glob.glob(UNITS + "/*.service") if not os.path.islink(path) and not path.endswith("@.service")}
-    units = sorted({*names, process.service} - {"", "rc-local.service"})
-    return [unit for unit in units if starts(unit_property(host, unit, "ExecStart"), pattern, unit_property(host, unit, "WorkingDirectory") or "/")]
+    commands = {}
+    for unit in sorted({*names, process.service} - {"", "rc-local.service"}):
+        folder = unit_property(host, unit, "WorkingDirectory").lstrip("!") or "/"
+        commands[unit] = Command(unit_property(host, unit, "ExecStart").replace("argv[]=", ""), folder, _home(unit_property(host, unit, "User")))
+    return commands
 
 
 def unit_property(host: Host, unit: str, name: str) -> str:
     return host.run(["systemctl", "show", "--value", "--property=" + name, "--", unit]).out.strip()
 
 
-def find_lines(pattern: Pattern[str]) -> List[List[str]]:
-    """Return the file and the text of each line that starts the daemon."""
-    files = sorted({os.path.realpath(path) for name in BOOT_FILES for path in glob.glob(name) if os.path.isfile(path)})
-    return [[file, line] for file in files for line in _commands(read_text(file)) if starts(line, pattern)]
+def boot_lines() -> Iterator[BootLine]:
+    for file in sorted({os.path.realpath(path) for name in BOOT_FILES for path in glob.glob(name) if os.path.isfile(path)}):
+        text = read_text(file)
+        for line in LINE.finditer(text):
+            command = Command(line[0], "/", _home("root")) if file.endswith("rc.local") else _cron_command(file, line[0])
+            yield BootLine("%s:%d" % (file, text.count("\n", 0, line.start()) + 1), file, line[0], command)
+
+
+def _cron_command(file: str, line: str) -> Command:
+    """Remove the schedule and the user. cron runs the command in the user's home, and a file in its spool has the user's name."""
+    words = line.split()[1 if line.lstrip().startswith("@") else 5 :]
+    home = _home(os.path.basename(file) if "/spool/" in file or not words else words.pop(0))
+    return Command(" ".join(words), home, home)
+
+
+def _home(user: str) -> str:
+    return os.path.expanduser("~" + (user or "root"))
 
 
 def switch_line(file: str, line: str, daemon: str, is_on: bool) -> None:
@@ -75,7 +82,3 @@ def _copy_attributes(source: str, target: str) -> None:
     shutil.copystat(source, target)
     # cron only reads a file again if its time has changed.
     os.utime(target)
-
-
-def _commands(text: str) -> List[str]:
-    return [line for line in _LINE.findall(text) if not line.lstrip().startswith(("#", ": #"))]

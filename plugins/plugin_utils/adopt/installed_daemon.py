@@ -38,10 +38,10 @@ if [ -n "$pid" ] && [ -r "/proc/$pid/environ" ]; then
     cwd=/proc/$pid/cwd/
     # If the host is a container, even root can't read this. The process then uses the files of the host.
     [ ! -d "/proc/$pid/root/" ] || root=/proc/$pid/root
-    [ -n "$config" ] || config=$(tr '\0' '\n' < "/proc/$pid/cmdline" | sed -n -e '/^\(--config\|-c\)$/{n;p;q}' -e 's/^--config=//p' | head -n 1)
+    [ -n "$config" ] || config=$(tr '\0' '\n' < "/proc/$pid/cmdline" | sed -n -e '/^\(--\?config\|-c\)$/{n;p;q}' -e 's/^--\?config=//p' | head -n 1)
 fi
 if [ -z "$config" ] && [ -n "$unit" ]; then
-    named='s/^ExecStart=.*[[:space:]]\(--config[=[:space:]]\|-c[[:space:]]\)[[:space:]]*\([^[:space:]]*\).*/\2/p'
+    named='s/^ExecStart=.*[[:space:]]\(--\?config[=[:space:]]\|-c[[:space:]]\)[[:space:]]*\([^[:space:]]*\).*/\2/p'
     config=$(systemctl cat "$unit" 2>/dev/null | sed -n "$named" | tail -n 1)
 fi
 hostname | emit hostname

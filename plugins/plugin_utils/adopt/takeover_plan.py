@@ -51,6 +51,11 @@ def _after_preflight(former: Mapping[str, Mapping[str, Any]], preflight: Mapping
 def _describe(daemon: str, host: str, result: Mapping[str, Any], moves: Sequence[Mapping[str, str]]) -> list[str]:
     former, targets = result["former"], {move["source"]: move["target"] for move in moves}
     lines = ["disable and keep " + starter for starter in former["starters"]] or ["nothing was found that starts it at a boot; if something does, disable it"]
+    for name in former["suspects"]:
+        doubt = "it only seems to mention the program. If it starts the daemon, add it to horaedb_takeover_include"
+        lines.append("leave %s alone, because %s" % (name, "it is in horaedb_takeover_exclude" if name in former["choices"]["exclude"] else doubt))
+    for choice, names in former["choices"].items():
+        lines += ["%s in horaedb_takeover_%s has no effect on this daemon" % (name, choice) for name in names if name not in former["candidates"]]
     for path in dict.fromkeys(former["directories"].values()):
         reason = takeover_variables.reason_to_move(path, former) or "%s_data_dir is different" % daemon
         lines.append("copy %s to %s, because %s" % (path, targets[path], reason) if path in targets else "keep the data in " + path)

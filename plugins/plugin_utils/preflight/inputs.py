@@ -89,6 +89,8 @@ INPUTS: dict[str, dict[str, Any]] = {
         "type": "path",
         "description": "backup.yml: folder on the controller for a copy of the snapshot. Without it the snapshots stay on the members.",
     },
+    "horaedb_takeover_include": {"type": "list", "elements": "str", "description": "takeover.yml: units and `FILE:LINE` in its plan to disable as well."},
+    "horaedb_takeover_exclude": {"type": "list", "elements": "str", "description": "takeover.yml: units and `FILE:LINE` in its plan to leave alone."},
     "horaemeta_snapshot_calendar": {
         "type": "str",
         "description": "schedule_backups.yml: time at which each member saves HoraeMeta's metadata, in the format of systemd.time(7), such as `daily`. "

@@ -118,3 +118,47 @@ def test_data_that_is_removed_or_missing(process, monkeypatch, tmp_path, mount_t
     monkeypatch.setattr(processes, "container_of", lambda *_arguments: container)
     with pytest.raises(TakeoverRefused, match=words):
         examine_former.examine_former(SimpleNamespace(machine=Host()), "horaedb", {"analytic.wal.data_dir": "/data"})
+
+
+@pytest.mark.parametrize(
+    ("command", "choices", "is_disabled"),
+    [
+        ("prometheus --config.file=%s", {}, False),
+        ("prometheus --config.file=%s", {"include": ["other.service"]}, True),
+        ("horaedb-server -c %s", {}, True),
+        ("horaedb-server -c %s", {"exclude": ["other.service"]}, False),
+    ],
+)
+def test_a_unit_without_the_process_is_never_stopped(process, tmp_path, command, choices, is_disabled):
+    (tmp_path / "other.service").touch()
+    (tmp_path / "config").write_text("- job_name: horaedb-server\n")
+    host = Host(ExecStart="{ path=/bin/x ; argv[]=%s ; ignore_errors=no }" % (command % (tmp_path / "config")), ActiveState="active")
+    former = FormerDaemon.examine(host, "horaedb", process(cgroup="/user.slice"), None, **choices)
+    assert (former.active, former.units, former.suspects) == ([], ["other.service"] * is_disabled, ["other.service"] * (not is_disabled))
+
+
+def test_the_unit_of_the_process_cannot_be_excluded(process):
+    with pytest.raises(TakeoverRefused, match="horaedb_takeover_exclude"):
+        FormerDaemon.examine(Host(MainPID=str(PID)), "horaedb", process(cgroup="/db.service"), None, exclude=["db.service"])
+
+
+def test_one_compose_unit_for_both_daemons(process, monkeypatch, tmp_path):
+    (tmp_path / "stack.service").touch()
+    (tmp_path / "stack.yml").write_text("image: apache/horaemeta-server:2.1.0\nimage: apache/horaedb-server:2.1.0\n")
+    daemon = process(cgroup="/docker-1.scope")
+    container = Container("docker", {"Id": "1", "Name": "/db", "HostConfig": {}, "Config": {"Labels": {"com.docker.compose.project": "stack"}}})
+    monkeypatch.setattr(processes, "running", lambda _program: [daemon])
+    with pytest.raises(TakeoverRefused, match="stack.service runs both daemons"):
+        FormerDaemon.examine(Host(ExecStart="docker compose -f %s/stack.yml up" % tmp_path, ActiveState="active"), "horaemeta", daemon, container)
+
+
+def test_podman_behind_the_command_docker_is_podman(process):
+    host = SimpleNamespace(run=lambda _command: SimpleNamespace(out='[{"State": {"Pid": %d}}]' % PID))
+    assert processes.container_of(host, process()).engine == "podman"
+
+
+def test_a_folder_of_another_daemon_in_the_data_directory(process, monkeypatch, tmp_path):
+    (tmp_path / "etcd").mkdir()
+    monkeypatch.setattr(processes, "running", lambda _program, daemons=(process(),): daemons)
+    with pytest.raises(TakeoverRefused, match="etcd is in the data directory"):
+        examine_former.examine_former(SimpleNamespace(machine=Host()), "horaedb", {"analytic.wal.data_dir": str(tmp_path)})
