@@ -99,7 +99,7 @@ DASHBOARDS: Mapping[str, Mapping[str, Sequence[Panel]]] = {
         "WAL and compaction": [
             graph("WAL write latency, p99", "s", p99("table_write_duration", NODES + ',type="wal"')),
             graph("Waiting compactions", "none", "compaction_pending_request_gauge{%s}" % NODES),
-            graph("Compacted bytes", "Bps", rate("table_compaction_sst_size_sum", NODES)),
+            graph("Compacted bytes", "Bps", "1024 * " + rate("table_compaction_sst_size_sum", NODES + ',type="input"')),  # the metric is in KiB
         ],
         "Object store": [
             graph("Requests", "reqps", rate("object_store_latency_count", NODES, "op"), "{{op}}"),

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.access_state import AccessState
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import install_package
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import FIREWALL_PACKAGE, install_package
 
 MODULE = "horaedb.cluster.firewall"
 
@@ -25,7 +25,7 @@ class ActionModule(ActionBase):
         module = partial(self._execute_module, MODULE, options, task_vars=task_vars)
         module_result = module()
         if module_result.get("needs_package"):
-            installation = install_package(self, "nftables", task_vars or {})
+            installation = install_package(self, FIREWALL_PACKAGE, task_vars or {})
             module_result = installation if installation.get("failed") else module()
         if module_result.get("needs_package"):
             module_result = {"failed": True, "msg": "the package nftables doesn't provide /usr/sbin/nft. Install it again."}

@@ -33,6 +33,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     run_rules,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import FIREWALL_PACKAGE
 
 # Files that later tasks import, directly or through a lookup or filter.
 LATER_IMPORTS = (
@@ -48,7 +49,7 @@ gc.freeze()
 
 def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool, access: Access) -> list[tuple[str, str]]:
     """Return the packages that the roles need on this host, each with a path that it provides."""
-    packages = [("nftables", NFT)] if access.firewall else []
+    packages = [(FIREWALL_PACKAGE, NFT)] if access.firewall else []
     for variables in daemons:
         has_meta_proxy = several_members and variables.get("horaedb_meta_endpoint") == "proxy"
         if has_meta_proxy or (access.has_tls and "meta_proxy_package" in variables):

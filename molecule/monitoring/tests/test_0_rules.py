@@ -29,6 +29,8 @@ CASES = [
     ("one keeper is cut off", {'node_up{host="db1",instance="m1"}': "0x9", 'node_up{host="db1",instance="m2"}': "1x9"}, 5, []),
     ("during a playbook", {**SILENT, **PLAYBOOK}, 14, []),
     ("too long during a playbook", {**SILENT, **PLAYBOOK}, 17, ["HoraeDBNodeSilent db1"]),
+    ("before a playbook", {**SILENT, **MOVE, "operation_running": "0x7 1x9"}, 10, ["HoraeDBNodeSilent db1", "HoraeDBMoveUnfinished db1"]),
+    ("solved by a playbook", {'node_up{host="db1"}': "0x5 1x9", "operation_running": "0x3 1x9"}, 7, []),
     ("during a downtime", {**SILENT, 'downtime_start_timestamp_seconds{host="db1"}': "0x90"}, 60, []),
     ("downtime of another node", {**SILENT, 'downtime_start_timestamp_seconds{host="db2"}': "0x90"}, 5, ["HoraeDBNodeSilent db1"]),
     ("forgotten downtime", {'downtime_start_timestamp_seconds{host="db1"}': "0x300"}, 241, ["HoraeDBDowntimeForgotten db1"]),

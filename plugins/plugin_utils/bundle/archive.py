@@ -11,12 +11,17 @@ import hashlib
 import io
 import os
 import pathlib
+import re
 import tarfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import unnamed
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.digest import sha256_of
+from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance import channel
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.container import ENGINES
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import ROLES
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import FIREWALL_PACKAGE
 
 FOLDER = "horaedb-bundle"
 SUMS = "SHA256SUMS"
@@ -45,9 +50,10 @@ controller    | openssh-client       | openssh-clients    | reaching the hosts
 every host    | python3              | python3            | Ansible's modules, 3.8 or newer
 every host    | openssh-server, sudo | openssh-server, sudo | being reached
 every host    | logrotate            | logrotate          | the daemons' logs
-every host    | nftables             | nftables           | the firewall, with horaedb_cluster_firewall
-data nodes    | haproxy              | haproxy            | one address for several members, and HTTPS
 data nodes    | liblzma5, zlib1g     | xz-libs, zlib      | horaedb-server is linked against them
+members       | etcd-client          | etcd               | restore.yml and schedule_backups.yml
+# The playbooks install these packages if they need them. The names are Debian's.
+%(installed)s
 """
 
 INSTALL = """\
@@ -118,7 +124,7 @@ def items_of(
         Item("ansible.cfg", ANSIBLE_CFG.encode()),
         Item("artifacts.yml", ("\n".join(lines) + "\n").encode()),
         Item("install.sh", (INSTALL % placeholders).encode(), 0o755),
-        Item("packages.txt", (PACKAGES % placeholders).encode()),
+        Item("packages.txt", (PACKAGES % {**placeholders, "installed": installed_packages()}).encode()),
         Item("requirements.txt", requirements),
         collection,
         *files.values(),
@@ -172,3 +178,13 @@ def repacked(path: pathlib.Path) -> Item:
             info.type, info.size, info.mode, info.linkname = member.type, member.size, member.mode, member.linkname
             new.addfile(info, old.extractfile(member) if member.isreg() else None)
     return Item("collection/" + path.name, gzip.compress(buffer.getvalue(), mtime=0))
+
+
+def installed_packages() -> str:
+    """Return one line for each part of the collection that installs packages, from the lists that it uses."""
+    by_part = {"the firewall": {FIREWALL_PACKAGE}, "moves of shards": set(channel.PROGRAMS)}
+    by_part |= {"the method " + name: {package for package, _path in engine.packages} for name, engine in ENGINES.items()}
+    for path in sorted(ROLES.glob("*/*/*.yml")):
+        for name in re.findall(r"(?:\{name:|^\w+_package:) ([\w.+-]+)(?:, provides:|$)", path.read_text(encoding="utf-8"), re.MULTILINE):
+            by_part.setdefault("the role " + path.parts[-3], set()).add(name)
+    return "\n".join("%-22s | %s" % (part, ", ".join(sorted(names))) for part, names in by_part.items())

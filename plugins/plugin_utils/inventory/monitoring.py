@@ -50,7 +50,7 @@ class Monitoring:
         """hosts: the members and data nodes."""
         group = cls({}, _read_values(reader, hosts)).value("group")
         servers = reader.groups.get(group, ()) if isinstance(group, str) else ()
-        addresses = {host: str(reader.of(host, {"ansible_host": host})["ansible_host"]) for host in servers}
+        addresses = {host: str(reader.of(host, {"ansible_host": host})["ansible_host"]) for host in sorted(servers)}
         return cls(addresses, _read_values(reader, [*hosts, *servers]))
 
     def value(self, name: str, server: str = "") -> Any:
@@ -100,9 +100,7 @@ class Monitoring:
     def server_settings(self, host: str) -> dict[str, Any]:
         """Return the settings of Prometheus and Alertmanager on a host. They contain secrets."""
         receivers = self.value("receivers", host)
-        # Alertmanager uses the first matching route unless it has `continue`.
-        routes = [{"receiver": receiver["name"], "continue": True} for receiver in receivers]
-        route = {"receiver": DISCARD, "group_by": ["cluster", "alertname"], "group_wait": "15s", "routes": routes, **self.value("route", host)}
+        route = _route([receiver["name"] for receiver in receivers], self.value("route", host))
         address, _colon, port = self.value("listen", host).rpartition(":")
         return {
             "retention": self.value("retention", host),
@@ -110,7 +108,7 @@ class Monitoring:
             "port": int(port),
             "url": self._url(host),
             "alertmanager_port": int(self.value("alertmanager_port", host)),
-            "alertmanager_config": json.dumps({"route": route, "receivers": [{"name": DISCARD}, *receivers]}, indent=2, ensure_ascii=False),
+            "alertmanager_config": json.dumps({"route": route, "receivers": [{"name": DISCARD}, *receivers]}, indent=2, ensure_ascii=False, sort_keys=True),
             "secrets": list(_texts_in([value for receiver in receivers for key, value in receiver.items() if key != "name"])),
         }
 
@@ -124,6 +122,26 @@ class Monitoring:
         addresses = {node.host: node.address for node in topology.nodes} | {member.host: member.address for member in topology.members}
         for host in topology.hosts:
             yield from ((job, host, addresses[host], port) for job, port in self.exporter_ports(topology, host).items())
+
+
+def routed_receivers(route: Any) -> Iterator[Any]:
+    """Yield the receivers that a route and its children name."""
+    if isinstance(route, Mapping):
+        yield from [route["receiver"]] if "receiver" in route else []
+        for child in route["routes"] if isinstance(route.get("routes"), list) else ():
+            yield from routed_receivers(child)
+
+
+def _route(names: Sequence[str], own: Mapping[str, Any]) -> dict[str, Any]:
+    """Complete the operator's route. Unless it has routes and a receiver, unmatched alerts go to the receivers without a route, or else to all."""
+    route = {"group_by": ["cluster", "alertname"], "group_wait": "15s", **own}
+    if "routes" in own and "receiver" in own:
+        return route
+    routed = list(routed_receivers({"routes": own.get("routes")}))
+    fallback = [name for name in names if name not in routed] or names
+    # Alertmanager uses the first matching route unless it has `continue`.
+    routes = [*own.get("routes", ()), *({"receiver": name, "continue": True} for name in fallback)]
+    return {"receiver": next(iter(fallback), DISCARD), **route, "routes": routes}
 
 
 def _read_values(reader: Variables, hosts: Sequence[str]) -> dict[str, dict[str, Any]]:

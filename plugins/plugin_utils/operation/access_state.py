@@ -32,13 +32,14 @@ class AccessState(RunState):
     def firewall_options(self) -> dict[str, Any]:
         """The options of the module `firewall` for this host."""
         topology, host, access = Topology.from_dict(self.topology()), self._variables["inventory_hostname"], self._access()
-        sources = self.by_host("access_sources", "addresses")
+        servers = [result for results in self.by_host("access_monitoring_sources", "results").values() for result in results]
+        sources = {result["item"]: result["addresses"] for result in servers if "addresses" in result} | self.by_host("access_sources", "addresses")
         plan = plain(self.preflight.get("monitoring", {}))
         advertised = {**{name: [server["address"]] for name, server in plan.get("servers", {}).items()}, **advertised_addresses(topology)}
         return {
             "rules": access.firewall_rules(topology, host, plan),
             "addresses": {name: [*addresses, *sources.get(name, ())] for name, addresses in advertised.items()},
-            "excluded": [name for name in topology.hosts if name not in sources],
+            "excluded": [name for name in advertised if name not in sources],
             "own_addresses": sources.get(host, []),
             "table": bool(access.firewall),
             "open_ports": access.open_ports,

@@ -72,8 +72,19 @@ def failed_expressions(read: Variables) -> list[Finding]:
     for name, by_host in read.failed.items():
         for message in dict.fromkeys(by_host.values()):
             hosts = [host for host, text in by_host.items() if text == message]
-            findings += value_type(hosts, "the expression of %s fails: %s." % (name, message.strip().rstrip(".")), name)
+            findings += value_type(hosts, "the expression of %s fails: %s.%s" % (name, message.strip().rstrip("."), _hint(name, message)), name)
     return findings
+
+
+def _hint(name: str, message: str) -> str:
+    if name.startswith("horaedb_monitoring_r") and "Syntax error" in message:
+        return " If it has a template for Alertmanager, write !unsafe before that text."
+    if name.endswith(("_address", "_addr")):
+        return (
+            " The playbooks gather no facts, because they also need the addresses of hosts that are down. To write each host's address into host_vars, run"
+            " horaedb.cluster.addresses -e horaedb_cluster_interface=NAME."
+        )
+    return ""
 
 
 # An empty login means no login, and existing inventories use it.

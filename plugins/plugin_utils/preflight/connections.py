@@ -86,6 +86,8 @@ def addresses_command(python: str, topology: Topology, host: str) -> str:
 
 
 def _peers(topology: Topology, host: str) -> list[str]:
+    if host not in topology.hosts:  # a monitoring host
+        return sorted({member.address for member in topology.members} | {node.address for node in topology.nodes})
     return sorted({connection.address for connection in required_connections(topology, host) if connection.host != host})
 
 

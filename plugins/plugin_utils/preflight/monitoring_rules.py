@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import difflib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -17,12 +18,18 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.monitori
     PREFIX,
     SERVER_DEFAULTS,
     Monitoring,
+    routed_receivers,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import argument_specs, certificates, inventory_rules
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs import INPUTS
 
 Groups = Mapping[str, Sequence[str]]
+# The kinds of receivers in Alertmanager 0.28.
+KINDS = (
+    *("discord", "email", "jira", "msteams", "msteamsv2", "opsgenie", "pagerduty", "pushover"),
+    *("rocketchat", "slack", "sns", "telegram", "victorops", "webex", "webhook", "wechat"),
+)
 
 
 def check(reader: Variables, topology: Topology, monitoring: Monitoring) -> tuple[list[Finding], dict[str, Any]]:
@@ -83,6 +90,25 @@ def wrong_receiver(monitoring: Monitoring) -> Faults:
         names = [receiver.get("name") for receiver in monitoring.value("receivers", host)]
         if not all(name and isinstance(name, str) and name != DISCARD and names.count(name) == 1 for name in names):
             yield (host,), "an entry of horaedb_monitoring_receivers has no name of its own.", "Give each a different `name`, other than %s." % DISCARD
+        for receiver in monitoring.value("receivers", host):
+            for key in sorted(set(map(str, receiver)) - {"name", "labels"}):
+                subject = "the receiver %s in horaedb_monitoring_receivers" % receiver.get("name")
+                # A newer Alertmanager may have further kinds.
+                similar = difflib.get_close_matches(key.partition("_")[0], KINDS, 1, 0.8)
+                if not key.endswith("_configs") or (similar and key != similar[0] + "_configs"):
+                    yield (host,), "%s has the unknown key %s." % (subject, key), "Write it like %s_configs." % next(iter(similar), "webhook")
+                elif not _is_list_of_mappings(receiver[key]):
+                    yield (host,), "%s of %s isn't a list of dictionaries." % (key, subject), "Begin each entry with a dash."
+        route = monitoring.value("route", host)
+        if not _is_list_of_mappings(route.get("routes", [])):
+            yield (host,), "`routes` in horaedb_monitoring_route isn't a list of dictionaries.", "Begin each route with a dash."
+        for name in routed_receivers(route):
+            if name not in (*names, DISCARD):
+                yield (host,), "horaedb_monitoring_route names the unknown receiver %s." % name, "Correct it, or add it to horaedb_monitoring_receivers."
+
+
+def _is_list_of_mappings(value: Any) -> bool:
+    return isinstance(value, list) and all(isinstance(entry, Mapping) for entry in value)
 
 
 @rule("monitoring.port")

@@ -8,13 +8,20 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.container import ENGINES
+
+FIREWALL_PACKAGE = "nftables"
+
 
 def install_package(action: Any, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
     """Return the result of Ansible's module `package`. Update the package lists only after a failure, because an offline mirror may not allow it."""
     result: dict[str, Any] = {}
+    # The node exporter recommends 26 packages, some of which start services. Container engines need theirs, such as AppArmor's tools.
+    is_engine = any(name == package for engine in ENGINES.values() for package, _path in engine.packages)
+    options = {"install_recommends": False} if not is_engine and action._remote_file_exists("/usr/bin/apt-get") else {}
     for extra in ({}, {"update_cache": True}):
         task = action._task.copy()
-        task.args = {"name": name, "state": "present", **extra}
+        task.args = {"name": name, "state": "present", **options, **extra}
         package = action._shared_loader_obj.action_loader.get(
             "ansible.builtin.package",
             task=task,

@@ -22,11 +22,11 @@
         description: Node exporter for HoraeDB's monitoring
         user: *name
         group: *name
-        # Debian's default would omit disks below /mnt and /media.
+        # Debian's default would omit disks below /mnt and /media. Debian 11 only knows this former name of the option.
         command: >-
           /usr/bin/prometheus-node-exporter --web.listen-address=0.0.0.0:{{ __monitoring_port }} --collector.disable-defaults
           --collector.cpu --collector.meminfo --collector.diskstats --collector.filesystem
-          --collector.filesystem.mount-points-exclude=^/(dev|etc|proc|run|sys|snap|var/lib/docker|var/lib/containers)($|/)
+          --collector.filesystem.ignored-mount-points=^/(dev|etc|proc|run|sys|snap|var/lib/docker|var/lib/containers)($|/)
         log: *log
         private_users: false
         # The exporter reads /proc/meminfo and the mounts of process 1.

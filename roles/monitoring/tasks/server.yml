@@ -63,9 +63,9 @@
     group: *prometheus
     executable: /usr/bin/prometheus
     packages:
-      # Before Prometheus, which recommends this package and would leave its service running on all addresses.
-      - {name: prometheus-node-exporter, provides: /usr/bin/prometheus-node-exporter, unused_service: prometheus-node-exporter.service}
       - {name: prometheus, provides: /usr/bin/prometheus, unused_service: prometheus.service}
+      # Before Debian 12, it is a part of the package prometheus.
+      - {name: promtool, provides: /usr/bin/promtool}
     configs:
       - {name: prometheus.yml, content: "{{ prometheus.config | to_nice_yaml(indent=2) }}"}
       - {name: rules.yml, content: "{{ lookup('ansible.builtin.file', role_path ~ '/files/rules/horaedb.yml') }}", code: true}
@@ -106,10 +106,10 @@
 - name: Test the scrapes
   when: not ansible_check_mode
   vars:
-    # A host outside of --limit may not offer its metrics yet.
+    # A host outside of --limit may not offer its metrics yet. A failed host has reported its own error.
     __monitoring_expected: >-
       {{ __monitoring_plan.targets | selectattr('labels.instance', 'in', ansible_play_hosts_all if ansible_limit is defined else __monitoring_plan.ports)
-         | map(attribute='targets') | flatten }}
+         | rejectattr('labels.instance', 'in', ansible_play_hosts_all | difference(ansible_play_hosts)) | map(attribute='targets') | flatten }}
     __monitoring_active: "{{ __monitoring_scrapes.json.data.activeTargets | default([]) }}"
     __monitoring_down: >-
       {{ __monitoring_expected | difference(__monitoring_active | selectattr('health', 'eq', 'up') | map(attribute='discoveredLabels.__address__')) }}
@@ -127,5 +127,4 @@
         msg: >-
           Prometheus on {{ inventory_hostname }} can't scrape {{ __monitoring_down | sort | join(', ') }}:
           {{ __monitoring_active | map(attribute='lastError') | select | first | default(__monitoring_scrapes.msg | default('no answer')) }}.
-          If this host connects from another address than {{ __monitoring_plan.servers[inventory_hostname].address }}, add that address to
-          horaedb_cluster_administrators, and run horaedb.cluster.site again.
+          Check these services and the network; behind NAT, add the translated address to horaedb_cluster_administrators. Then run horaedb.cluster.site again.

@@ -52,12 +52,14 @@ groups:
           unless on (cluster, host) horaedb:problem{problem="node_silent"}
 
       # A playbook hides problems that are younger than 15 minutes (60 evaluations, less two for delays). A downtime hides the problems of its host.
+      # Neither hides a problem whose alert already fires, because its receivers would get "resolved".
       - record: horaedb:unplanned_problem
         expr: >-
           (
             horaedb:problem unless on (cluster) max_over_time(horaedb_cluster_operation_running[1m]) == 1
             or horaedb:problem and count_over_time(horaedb:problem[15m]) >= 58
           ) unless on (cluster, host) max_over_time(horaedb_cluster_downtime_start_timestamp_seconds[1m])
+          or horaedb:problem and on (cluster, host, job, problem) ALERTS{alertstate="firing"}
 
       - alert: HoraeDBNodeSilent
         expr: horaedb:unplanned_problem{problem="node_silent"}
@@ -235,7 +237,9 @@ groups:
       - alert: HoraeDBMoveUnfinished
         expr: >-
           max by (cluster, shard, host, target) (max_over_time(horaedb_cluster_shard_moving[1m]))
-          unless on (cluster) max_over_time(horaedb_cluster_operation_running[1m]) == 1
+          unless on (cluster) (
+            max_over_time(horaedb_cluster_operation_running[1m]) == 1 unless on (cluster) ALERTS{alertname="HoraeDBMoveUnfinished", alertstate="firing"}
+          )
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -39,8 +39,8 @@ def sample_items(folder: pathlib.Path, wheel: bytes = b"wheel", version: str = "
 def test_the_package_list_has_every_package_that_the_roles_install() -> None:
     defaults = [yaml.safe_load(path.read_text()) for path in ROOT.glob("roles/*/defaults/main.yml")]
     packages = {value for variables in defaults for name, value in variables.items() if name.endswith("_package")}
-    rows = [[cell.strip() for cell in line.split("|")] for line in bundle_archive.PACKAGES.splitlines() if not line.startswith("#")]
-    assert {"nftables", *packages} <= {debian for _where, debian, rhel, _purpose in rows if debian == rhel}
+    others = {"nftables", "rsync", "socat", "podman", "prometheus", "prometheus-alertmanager", "prometheus-node-exporter"}
+    assert packages | others <= set(bundle_archive.installed_packages().replace(",", "").split())
 
 
 def unpack_bundle(items: list[Item], parent: pathlib.Path) -> pathlib.Path:

@@ -55,6 +55,11 @@ def inventory(**values):
         (inventory(recievers=[]), "inventory.variable", "Did you mean horaedb_monitoring_receivers"),
         (inventory(receivers=[RECEIVER, RECEIVER]), "monitoring.receiver", "different `name`"),
         (inventory(receivers=[{"webhook_configs": [{"url": SECRET}]}]), "monitoring.receiver", "different `name`"),
+        (inventory(receivers=[{"name": "a", "webhook_config": [{"url": SECRET}]}]), "monitoring.receiver", "like webhook_configs"),
+        (inventory(receivers=[{"name": "a", "slak_configs": [{"url": SECRET}]}]), "monitoring.receiver", "like slack_configs"),
+        (inventory(receivers=[{"name": "a", "webhook_configs": {"url": SECRET}}]), "monitoring.receiver", "isn't a list"),
+        (inventory(route={"routes": "chat"}), "monitoring.receiver", "isn't a list"),
+        (inventory(route={"routes": [{"routes": [{"receiver": "nobody"}]}]}), "monitoring.receiver", "unknown receiver nobody"),
         (inventory(proxy_port=5440), "monitoring.port", "horaedb_http_port and horaedb_monitoring_proxy_port"),
         (inventory(alertmanager_port=9090), "monitoring.port", "horaedb_monitoring_listen"),
         (inventory(node_exporter_port=80), "monitoring.port", "1024"),
@@ -119,3 +124,12 @@ def test_the_status_has_this_clusters_firing_alerts_and_silent_servers():
     monitoring = alerts.describe(Inventory(("mon1", "mon2")).check()[1], [answer, {"item": "mon2", "unreachable": True}])
     assert len(monitoring["servers"][0]["alerts"]) == 1
     assert [(finding.kind, finding.host) for finding in alerts.findings(monitoring)] == [("monitoring", "mon2"), ("alert", None)]
+
+
+@pytest.mark.parametrize(
+    ("routed", "more", "unmatched"), [(["pager"], {}, ["chat"]), (["pager", "chat"], {}, ["chat", "pager"]), (["chat"], {"receiver": "chat"}, ["chat"])]
+)
+def test_an_alert_without_a_route_reaches_a_receiver(routed, more, unmatched):
+    own = {"routes": [{"receiver": name, "match": {"severity": "critical"}} for name in routed], **more}
+    route = json.loads(inventory(receivers=[RECEIVER, {"name": "pager"}], route=own).monitoring().server_settings("mon1")["alertmanager_config"])["route"]
+    assert ([child["receiver"] for child in route["routes"] if "match" not in child] or [route["receiver"]]) == unmatched
