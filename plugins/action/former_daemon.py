@@ -93,7 +93,7 @@ class ActionModule(ActionBase):
         for name in ("group_vars/" + reader.group(daemon), "host_vars/" + self._host):
             for path in filter(os.path.isfile, (os.path.join(folder, name + suffix) for suffix in ("", *constants.YAML_FILENAME_EXTENSIONS))):
                 raise TakeoverRefused("the new folder %s would hide %s. Move that file into the folder, as main.yml" % (name, path))
-        address = reader.of(self._host, {"ansible_host": self._host})["ansible_host"]
+        address = reader.ssh_address(self._host)
         variables = takeover_variables.for_takeover(daemon, adopted_variables, result["former"], self._host, address)
         names, for_this_run = reader.names(self._host), {}
         if daemon + "_binary" not in names:

@@ -59,6 +59,8 @@ class Member:
     former_http_port: int
     former_client_port: int
     former_client_url: str
+    # The address comes from ansible_ssh_host, so an earlier release may have used the inventory name instead (preflight/named_hosts.py).
+    has_ssh_address: bool = False
 
     @property
     def data_folders(self) -> Tuple[str, ...]:
@@ -78,7 +80,8 @@ class Member:
     @property
     def leader_urls(self) -> Tuple[str, ...]:
         """The URLs under which HoraeMeta may report this member as the leader, without a final slash."""
-        return tuple(url.rstrip("/") for url in (self.client_url, self.etcd.url, self.former_client_url, self.etcd.former) if url)
+        by_name = "http://%s:%d" % (self.host, self.client_port) if self.has_ssh_address else ""
+        return tuple(url.rstrip("/") for url in (self.client_url, self.etcd.url, self.former_client_url, self.etcd.former, by_name) if url)
 
 
 @dataclass(frozen=True)
@@ -116,6 +119,7 @@ class Node:
     # `server.auth.source` if authentication is on; otherwise empty.
     users_file: str = ""
     has_data_keeper: bool = False
+    has_ssh_address: bool = False
 
     @property
     def data_folders(self) -> Tuple[str, ...]:

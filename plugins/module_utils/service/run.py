@@ -10,7 +10,7 @@ import posixpath
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import result_of
-from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, plan
+from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, order, plan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec as service_spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host, HostReader, refuse_an_orphan
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import ServiceFacts, Step, StepKind
@@ -47,7 +47,7 @@ def run(host: Host, options: Mapping[str, Any], check_mode: bool = False, with_d
         return _stop_or_remove(host, options, check_mode, with_diff)
     if options["state"] == "rerun":
         return _rerun(host, options, check_mode)
-    return _converge(host, service_spec.from_options(options), options, check_mode, with_diff)
+    return _converge(host, order.with_order_in_use(host, service_spec.from_options(options)), options, check_mode, with_diff)
 
 
 def activate(host: Host, options: Mapping[str, Any], generation: str, check_mode: bool = False) -> Dict[str, Any]:

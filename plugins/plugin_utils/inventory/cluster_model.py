@@ -81,8 +81,8 @@ class _Reader:
         return number
 
     def address(self, values: Vars, variable: str) -> str:
-        """Return the variable, else ansible_host, else the inventory name. Gathered facts aren't used, because --limit would change the result."""
-        candidates = {variable: values.get(variable), "ansible_host": values.get("ansible_host"), "the inventory name": self._host}
+        """Return the variable, else the address for ssh, else the inventory name. Gathered facts aren't used, because --limit would change the result."""
+        candidates = {**{name: values.get(name) for name in (variable, "ansible_host", "ansible_ssh_host")}, "the inventory name": self._host}
         name, value = next((name, str(value).strip()) for name, value in candidates.items() if value is not None and str(value).strip())
         if is_malformed_ipv4(value):
             self._add_type_finding(name, value, "an IPv4 address")
@@ -180,6 +180,10 @@ def _meta_addresses(endpoint: str, proxy_port: int, members: Sequence[Member]) -
     return _MetaAddresses((direct if endpoint in ("proxy", "direct") else endpoint) or UNKNOWN, ["%s:%d" % (m.address, m.client_port) for m in members])
 
 
+def _has_ssh_address(values: Vars, variable: str) -> bool:
+    return bool(values.get("ansible_ssh_host")) and not values.get("ansible_host") and not values.get(variable)
+
+
 def _is_true(values: Vars, name: str) -> bool:
     # Same conversion as the filter `bool`, which the role uses.
     return str(values.get(name, False)).lower() in ("true", "yes", "on", "1")
@@ -232,6 +236,7 @@ def _member(host: str, values: Vars, node_count: int, findings: List[Finding], o
         former_http_port=0,
         former_client_port=0,
         former_client_url="",
+        has_ssh_address=_has_ssh_address(values, "horaemeta_address"),
         **keys,
     )
 
@@ -274,6 +279,7 @@ def _node(host: str, values: Vars, members: Tuple[Member, ...], addresses: _Meta
         former_http_port=0,
         former_name="",
         former_meta_addr="",
+        has_ssh_address=_has_ssh_address(values, "horaedb_address"),
         users_file=str(resolve("server.auth.source", "", USERS_FILE, "")[0] or "") if has_users else "",
         has_data_keeper=wal == "Local" and _is_true(values, "horaedb_data_keeper_enabled"),
         # The file contains the address that the endpoint setting stands for.
@@ -320,9 +326,11 @@ def build(members: Mapping[str, Vars], nodes: Mapping[str, Vars]) -> ClusterMode
     """Build the model from variables.
 
     Both mappings contain all variables of each inventory host, including the roles' defaults.
-    Cluster-wide values come from the first member. Rules report differences between members.
+    The hosts are sorted, so that no file depends on their order in the inventory. Cluster-wide values come from the first member.
+    Rules report differences between members.
     """
     findings: List[Finding] = []
+    members, nodes = dict(sorted(members.items())), dict(sorted(nodes.items()))
     endpoint, proxy_port = "", 0
     if nodes:
         read = _Reader(next(iter(nodes)), findings)

@@ -50,7 +50,7 @@ class Monitoring:
         """hosts: the members and data nodes."""
         group = cls({}, _read_values(reader, hosts)).value("group")
         servers = reader.groups.get(group, ()) if isinstance(group, str) else ()
-        addresses = {host: str(reader.of(host, {"ansible_host": host})["ansible_host"]) for host in sorted(servers)}
+        addresses = {host: reader.ssh_address(host) for host in sorted(servers)}
         return cls(addresses, _read_values(reader, [*hosts, *servers]))
 
     def value(self, name: str, server: str = "") -> Any:

@@ -31,6 +31,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 MEMBER_ROLES = ("horaemeta", "shard_keeper")
 NODE_ROLES = ("horaedb", "meta_proxy")
+ADDRESSES = ("ansible_host", "ansible_ssh_host")
 # The host variable in which the roles keep the variables of a user's playbook (preflight/playbook_check.py).
 STATE = "__horaedb_playbook"
 # The options of the actions that read the inventory, documented in doc_fragments/hosts.py.
@@ -102,7 +103,11 @@ class Variables:
     def of(self, host: str, default_values: Mapping[str, Any]) -> dict[str, Any]:
         """Return variables of one host. `default_values`: name -> default."""
         host_vars = with_current_names(self._with_decided_values(self._variables_of(host)))
-        templar = self.templar(host_vars)
+        # Ansible adds the address of the task's connection to its variables, so the result would depend on the task's host.
+        if host == self._task_vars["inventory_hostname"] and not default_values.keys().isdisjoint(ADDRESSES):
+            host_vars = {name: value for name, value in host_vars.items() if name not in ADDRESSES}
+            host_vars |= {name: value for name, value in self._declared_variables(host).items() if name in ADDRESSES}
+        templar = self.templar({"ansible_host": host_vars.get("ansible_ssh_host", host), **host_vars})
         values = {}
         for name, default in default_values.items():
             try:
@@ -115,6 +120,9 @@ class Variables:
                 raise AnsibleError("%s of host %s can't be read: %s. Correct it, or define the variables that it uses." % (name, host, error)) from None
         return values
 
+    def ssh_address(self, host: str) -> str:
+        return str(next(filter(None, self.of(host, dict.fromkeys(ADDRESSES)).values()), host))
+
     def templar(self, variables: Mapping[str, Any]) -> Templar:
         return Templar(loader=self.loader, variables=variables)
 
@@ -126,14 +134,15 @@ class Variables:
         return {**variables, **{name: value for name, value in state["values"].items() if name not in state["failing"]}}
 
     def _of_roles(self, hosts: Sequence[str], *roles: str) -> dict[str, dict[str, Any]]:
-        default_values: dict[str, Any] = {"ansible_host": None}
+        default_values: dict[str, Any] = dict.fromkeys(ADDRESSES)
         for role in roles:
             default_values.update(defaults(role))
         return {host: self.of(host, default_values) for host in hosts}
 
     def _variables_of(self, host: str) -> Mapping[str, Any]:
-        if host == self._task_vars["inventory_hostname"]:
-            return self._task_vars
+        return self._task_vars if host == self._task_vars["inventory_hostname"] else self._declared_variables(host)
+
+    def _declared_variables(self, host: str) -> Mapping[str, Any]:
         if host not in self._task_vars["groups"]["all"]:
             raise AnsibleError("%s is not in the inventory. Correct the option members or nodes." % host)
         if host not in self._others:

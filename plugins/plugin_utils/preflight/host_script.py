@@ -107,6 +107,8 @@ beside() {
   echo "runs $1 active=yes"
   sed -nE "s|^EnvironmentFile=(.*)/generations/.*|runs $1 install_dir=\\1|p; s|^StandardOutput=append:(.*)/[^/]*$|runs $1 log_dir=\\1|p
     s|^ReadWritePaths=(.*)|runs $1 state_dir=\\1|p" "/etc/systemd/system/$1.service"
+  first "/etc/systemd/system/$1.service" EnvironmentFile=
+  [ ! -r "${value%%/*}/keeper.json" ] || echo "runs $1 watches=$(sed -n '/^    "nodes"/,/}/p' "${value%%/*}/keeper.json" | tr -d ' \\n')"
   property "$1" MainPID
   config=$(tr 2>/dev/null '\\0' '\\n' <"/proc/$value/cmdline" | grep '/haproxy\\.cfg$') || return 0
   echo "runs $1 asks=$(sed -n 's/^ *server .* \\([^ ]*\\) check port .*/"\\1",/p' "$config" | tr -d '\\n')"
@@ -226,7 +228,7 @@ _OURS = ("lost+found", ".new-data", ".held-data", "replaced-*", "restore", "rest
 ROWS = tuple(row for daemon in TABLE for row in values_of_keys(daemon) if row.change is not Change.ROLLS)
 _KEYS = (
     *(row.key for row in ROWS),
-    *("http-port", "client-urls", "advertise-client-urls", "advertise-peer-urls"),
+    *("initial-cluster", "http-port", "client-urls", "advertise-client-urls", "advertise-peer-urls"),
     *("server.http_port", "cluster_deployment.etcd_client.server_addrs", "cluster_deployment.meta_client.meta_addr"),
     *("analytic.%s.%s" % (table, key) for table in ("wal", "storage.object_store") for key in ("type", "data_dir")),
     *("analytic.storage.object_store.%s" % key for key in ("endpoint", "bucket", "prefix")),

@@ -14,6 +14,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import paths
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import PROXIED_ETCD, port_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_script import ROWS
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.named_hosts import with_deployed_names
 
 
 @dataclass(frozen=True)
@@ -28,7 +29,7 @@ class HostState:
     `places`: directory for data or logs -> its owner (numeric UID if the user doesn't exist), whether it has content, and its path without links.
     `links`: directory that is a link -> whether its target is a directory, and the target. `installed`: the daemons that have a unit.
     `runs`: daemon that is running, or is stopped and has data -> key of its file -> value at its start, including its user, install_dir and log_dir.
-    The keeper and the proxy only have directories. The proxy also has `asks`, the members' addresses.
+    The keeper and the proxy only have directories. The proxy also has `asks`, the members' addresses, and the keeper `watches`, the nodes' names.
     `packages`: missing package that can't be installed -> reason.
     `access`: `ufw`, `firewalld` and `selinux` if they are active; `https` and `exporter` if these services are installed; `rules` if the collection has
     written firewall rules, `table` if its table is loaded, and `admitted` if the host still has the addresses in those rules.
@@ -195,6 +196,7 @@ def with_former_places(topology: Topology, runs: Mapping[str, Mapping[str, Mappi
 
     `runs`: HostState.runs of the checked hosts.
     """
+    topology = with_deployed_names(topology, runs)
     # Unknown for hosts outside of this run.
     contacted = [_contacted_members(runs[node.host]) if node.host in runs else None for node in topology.nodes]
     # A load balancer may use any port of a member.

@@ -13,9 +13,9 @@ Tree = dict[str, Any]
 
 
 def merge(base: Mapping[str, Any], over: Optional[Mapping[str, Any]]) -> Tree:
-    """Merge two trees deeply. Values in `over` win, and None removes the key."""
+    """Merge two trees deeply. Values in `over` win, and None removes the key. New keys are sorted."""
     merged: Tree = dict(base)
-    for key, value in (over or {}).items():
+    for key, value in sorted((over or {}).items(), key=lambda item: str(item[0])):
         if value is None:
             merged.pop(key, None)
         elif isinstance(value, Mapping):

@@ -91,7 +91,7 @@
         stop_timeout: "{{ horaedb_stop_timeout | int }}"
         limit_nofile: "{{ horaedb_limit_nofile | int }}"
         private_users: "{{ horaedb_private_users | bool }}"
-        extra: "{{ horaedb_service_options }}"
+        extra: "{{ dict(horaedb_service_options | dictsort) }}"
         container: >-
           {{ none if horaedb_install_method == 'binary'
              else dict(engine=horaedb_install_method, name='horaedb', environment=horaedb_environment | list,

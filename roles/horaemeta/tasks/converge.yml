@@ -54,7 +54,7 @@
         stop_timeout: "{{ horaemeta_stop_timeout | int }}"
         limit_nofile: "{{ horaemeta_limit_nofile | int }}"
         private_users: "{{ horaemeta_private_users | bool }}"
-        extra: "{{ horaemeta_service_options }}"
+        extra: "{{ dict(horaemeta_service_options | dictsort) }}"
         container: >-
           {{ none if horaemeta_install_method == 'binary'
              else dict(engine=horaemeta_install_method, name='horaemeta', environment=horaemeta_environment | list, options=horaemeta_engine_options) }}

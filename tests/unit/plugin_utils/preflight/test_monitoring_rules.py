@@ -33,6 +33,9 @@ class Inventory:
     def of(self, host, defaults):
         return {name: self._values.get(host, {}).get(name, default) for name, default in defaults.items()}
 
+    def ssh_address(self, host):
+        return host
+
     def monitoring(self):
         return Monitoring.read(self, TOPOLOGY.hosts)
 
