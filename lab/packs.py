@@ -27,7 +27,7 @@ SETS = {
 SHARING_SCENARIOS = ("access", "airgap", "artifacts", "container", "dynamic", "guards", "releases", "remote-moves", "reuse", "scale", "standalone")
 # Software that single scenarios need besides Ansible and an engine.
 SCENARIO_NEEDS = {
-    **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,), "power": (HISTORY, DISKS)},
+    **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,), "former-inventory": (HISTORY,), "power": (HISTORY, DISKS)},
     **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
 }
 # The simulators have no storage engine.

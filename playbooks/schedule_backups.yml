@@ -1,5 +1,5 @@
 ---
-# Installs a timer on every member that saves HoraeMeta's metadata:  -e horaemeta_snapshot_calendar=daily   Without this variable, it removes the timer.
+# Installs a timer on every member that saves HoraeMeta's metadata:  -e horaemeta_snapshot_calendar=daily   An empty value removes the timer.
 - name: Find the hosts of the cluster
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
@@ -18,6 +18,9 @@
       register: preflight_result
       run_once: true
       any_errors_fatal: true
+
+    - name: Keep the settings of an existing timer
+      ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: check_schedule}
 
     - name: Create the timer
       ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: schedule_snapshots}

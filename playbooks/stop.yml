@@ -18,6 +18,13 @@
       block:
         - name: Refuse a part of the cluster
           ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: assert_whole_run}
+        - name: Report that start.yml won't work
+          horaedb.cluster.show:
+            text: >-
+              WARNING: hosts were added or removed since the last horaedb.cluster.site, so horaedb.cluster.start will refuse this cluster. Start it with
+              horaedb.cluster.site, without the removed hosts in the inventory.
+          when: preflight_result.resized or preflight_result.new_hosts | length > 0
+          run_once: true
       rescue: &release_lock
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}

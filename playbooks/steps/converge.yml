@@ -20,6 +20,10 @@
       block:
         - name: Install and start HoraeMeta
           ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: converge}
+        - name: Compare the inventory with the started cluster
+          ansible.builtin.include_role: {name: horaedb.cluster.preflight, tasks_from: validate_started}
+          when: not __cluster_running and __member_has_data and not ansible_check_mode and __horaemeta_source is not defined
+          run_once: true
       rescue: &release_lock
         - name: Release the lock and report the failure
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: fail}

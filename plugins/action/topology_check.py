@@ -136,6 +136,8 @@ class ActionModule(ActionBase):
 
         hosts = access_needs.read_hosts(reader, model.topology, states)
         findings = access_rules.wrong_users_file(model.topology, args["users_files"])
+        for name, host in hosts.items():
+            findings += access_rules.omitted_protection(model.topology, states[name], host.wanted)
         if is_limited:
             findings += access_rules.limited_run(model.topology, {name: host.may_be_blocked for name, host in hosts.items()}, observation.is_running)
         return findings, access_needs.needs(model.topology, hosts)

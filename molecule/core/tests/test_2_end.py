@@ -6,7 +6,8 @@ from tests.support.by_hand import ByHand, on_one_host
 from tests.support.playbook import ROOT
 
 # These need remote storage and Ansible's wheels. CI runs them in the scenarios `scale` and `airgap`.
-ELSEWHERE = {"remove_node", "bundle"}
+# addresses.yml needs no cluster: tests/unit/action/test_addresses.py.
+ELSEWHERE = {"remove_node", "bundle", "addresses"}
 
 
 @pytest.fixture

@@ -190,7 +190,8 @@ def test_a_timer_saves_the_metadata_without_a_controller(operator: Operator, mac
     size = int(meta2.check_output("stat -c %s /var/backups/horaemeta/" + newest()))
     assert "\nhoraemeta_snapshot_size_bytes %d\n" % size in meta2.file("/srv/horaemeta_snapshot.prom").content_string
     assert operator.done("schedule_backups", extra=schedule).changed == 0
-    operator.done("schedule_backups")
+    assert operator.refused("schedule_backups", expect=("has horaemeta_snapshot_calendar=",)).changed == 0
+    operator.done("schedule_backups", extra={"horaemeta_snapshot_calendar": ""})
     assert meta2.run("systemctl is-active horaemeta-snapshot.timer").rc != 0
     youngest = (time.monotonic() - saved_at) // 60
     age_match = re.search(r"last snapshot of the metadata: (\d+) min ago, on meta2", operator.done("status").output)

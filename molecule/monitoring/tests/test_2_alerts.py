@@ -29,7 +29,7 @@ def follower_after_move(cluster, former_leader):
 
 def test_a_dead_node_a_stopped_member_a_full_disk_and_old_backups(site, webhook):
     machines, leader = site.machines, site.cluster.leader()
-    site.done("schedule_backups")
+    site.done("schedule_backups", extra={"horaemeta_snapshot_calendar": ""})
     began = time.monotonic()
     machines.on("db1").check_output("fallocate -l 10M /mnt/data/file")
     with machines.killed("db2", "horaedb"), machines.stopped("horaemeta", follower_after_move(site.cluster, leader)):

@@ -11,15 +11,18 @@ from datetime import datetime
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, TypeVar, Union, cast
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import Login
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.redact import Redactor
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import waits
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal, operation_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import directories as service_directories
-from ansible_collections.horaedb.cluster.plugins.module_utils.service import lock, options
+from ansible_collections.horaedb.cluster.plugins.module_utils.service import inspect, lock, options
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import run as service
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
-from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Layout, generation_of
+from ansible_collections.horaedb.cluster.plugins.module_utils.service.wait_ready import NotReady, Watch
 from ansible_collections.horaedb.cluster.plugins.module_utils.verification import verify
 
 Value = TypeVar("Value")
@@ -206,6 +209,20 @@ class Daemon:
                 result = self._context.machine.run(["install", "-d", "-m", "0700", "-o", process.user, "-g", process.user, folder])
                 if result.rc != 0:
                     raise ProcedureFailed("%s can't be created: %s. Check the disk." % (folder, result.output), "disk.directories")
+
+    def refuse_crash_loop(self) -> None:
+        """Wait while systemd tries to start the daemon. Fail with the cause from its log if it doesn't become ready."""
+        machine, values = self._context.machine, self._options("started")
+        state = inspect.installed(machine, self.layout)
+        if state.service.restarts and state.service.active in ("active", "activating"):
+            watch = Watch(machine, self.layout, self.log, Redactor([]))
+            try:
+                watch.until_ready(generation_of(state.unit) or "", waits.until_ready(values["ready"], None), values["ready_timeout"], values["crashes"], False)
+            except NotReady as error:
+                raise ProcedureFailed(
+                    "%s on %s doesn't start: %s. From %s:\n%s" % (self.layout.service, self._context.host, error, self.log, watch.log_tail(values["lines"])),
+                    error.kind,
+                ) from error
 
     def check_start(self) -> None:
         """Refuse a used port or a full disk, without starting anything."""

@@ -16,6 +16,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.table_agr
 
 def reconcile_tables(context: Context, forget_tables: bool = False, metadata_age: Optional[float] = None) -> None:
     """forget_tables: the operator consents even if the storage may only be unavailable. metadata_age: seconds since the metadata was restored."""
+    if context.was_down and not context.check_mode:
+        context.horaedb.refuse_crash_loop()
     agreement = TableAgreement(context.topology, context.host, context.horaedb.log, REQUEST_TIMEOUT)
     tables, needs_restart = agreement.reconcile(forget_tables, metadata_age, not context.may_change())
     if tables:

@@ -32,6 +32,9 @@ ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 MEMBER_ROLES = ("horaemeta", "shard_keeper")
 NODE_ROLES = ("horaedb", "meta_proxy")
 ADDRESSES = ("ansible_host", "ansible_ssh_host")
+# Any letter case is accepted for these choices. They aren't in the argument_specs, because Ansible compares those exactly.
+CHOICES = {f"{role}_install_method": ["binary", "podman", "docker"] for role in ("horaemeta", "horaedb")}
+ANY_CASE = (*CHOICES, "horaemeta_topology_type")
 # The host variable in which the roles keep the variables of a user's playbook (preflight/playbook_check.py).
 STATE = "__horaedb_playbook"
 # The options of the actions that read the inventory, documented in doc_fragments/hosts.py.
@@ -118,7 +121,7 @@ class Variables:
                     values[name] = default
                     continue
                 raise AnsibleError("%s of host %s can't be read: %s. Correct it, or define the variables that it uses." % (name, host, error)) from None
-        return values
+        return {name: value.lower() if name in ANY_CASE and isinstance(value, str) else value for name, value in values.items()}
 
     def ssh_address(self, host: str) -> str:
         return str(next(filter(None, self.of(host, dict.fromkeys(ADDRESSES)).values()), host))

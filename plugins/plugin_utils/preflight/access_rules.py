@@ -18,6 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import users
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, PROTOCOLS, Access
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import certificates
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_state import HostState
 
 # The variables that the rules read on every host, with their defaults. They also use the options of the host's roles.
 VARIABLES: Mapping[str, Any] = {**DEFAULTS, "ansible_host": None, "ansible_port": None}
@@ -257,3 +258,17 @@ def _users_of_port(subject: HostAccess, number: int) -> list[str]:
     topology = subject.topology
     ports = {name: port for daemon in (topology.member(subject.host), topology.node(subject.host)) if daemon for name, port in daemon.ports.items()}
     return [name for name, port in {**ports, "meta_proxy_port": topology.proxy_port}.items() if port == number]
+
+
+@rule("access.omitted", WARNING)
+def omitted_protection(topology: Topology, state: HostState, wanted: Access) -> Faults:
+    """Report a protection whose variable is missing, because an earlier run may have got it with -e."""
+    node = topology.node(state.host)
+    for protection, variable, is_omitted in (
+        ("a firewall", "horaedb_cluster_firewall", "table" in state.access and wanted.firewall is None),
+        ("HTTPS", "horaedb_tls_certificate", "https" in state.access and not wanted.has_tls),
+        ("users", "horaedb_users", node and not node.users_file and state.runs.get("horaedb", {}).get("server.auth.enable") == "true"),
+    ):
+        if is_omitted:
+            message = "it has %s, which horaedb.cluster.site removes because %s isn't set." % (protection, variable)
+            yield (state.host,), message, "To keep the protection, set %s in the inventory." % variable

@@ -16,7 +16,7 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Faults, Finding, rule
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.cluster_model import value_type
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, ROLES, Variables
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import CHOICES, MEMBER_ROLES, NODE_ROLES, ROLES, Variables
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import option_values
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.inputs import INPUTS
 
@@ -101,7 +101,7 @@ def value_missing(role: str, name: str, option: Mapping[str, Any], values: Mappi
 def option_findings(role: str, name: str, option: Mapping[str, Any], values: Mapping[str, Any]) -> list[Finding]:
     findings = value_missing(role, name, option, values)
     # Other rules check and explain a role's remaining choices.
-    option = {key: value for key, value in option.items() if key != "choices" or not role or name.endswith("_install_method")}
+    option = {key: value for key, value in option.items() if key != "choices" or not role} | ({"choices": CHOICES[name]} if name in CHOICES else {})
     # Ansible validates a role's options again in a user's play, and refuses null for options with a default.
     may_be_null = "default" not in option if role else option["type"] == "dict" or name in LOGIN
     hosts_by_problem: dict[option_values.Problem, list[str]] = {}

@@ -229,7 +229,7 @@ ROWS = tuple(row for daemon in TABLE for row in values_of_keys(daemon) if row.ch
 _KEYS = (
     *(row.key for row in ROWS),
     *("initial-cluster", "http-port", "client-urls", "advertise-client-urls", "advertise-peer-urls"),
-    *("server.http_port", "cluster_deployment.etcd_client.server_addrs", "cluster_deployment.meta_client.meta_addr"),
+    *("server.http_port", "server.auth.enable", "cluster_deployment.etcd_client.server_addrs", "cluster_deployment.meta_client.meta_addr"),
     *("analytic.%s.%s" % (table, key) for table in ("wal", "storage.object_store") for key in ("type", "data_dir")),
     *("analytic.storage.object_store.%s" % key for key in ("endpoint", "bucket", "prefix")),
     "analytic.wal.kafka.client.boost_brokers",

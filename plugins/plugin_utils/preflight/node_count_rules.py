@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Rules for the number of hosts in the inventory. live_rules.py compares the node count with a running cluster."""
+"""Rules for the number of hosts, and for HoraeMeta's DEFAULT_CLUSTER_NODE_COUNT. live_rules.py compares that count with a running cluster."""
 
 from __future__ import annotations
 
@@ -32,7 +32,8 @@ def static_count(topology: Topology) -> Faults:
         if topology.static and count != len(topology.nodes):
             yield (
                 hosts,
-                "the node count is %d, but the group horaedb has %d data nodes. In static topology they must be equal." % (count, len(topology.nodes)),
+                "the node count is %d, but the group horaedb has %d data nodes. In static topology, DEFAULT_CLUSTER_NODE_COUNT must equal their number."
+                % (count, len(topology.nodes)),
                 "If the group is right, set horaemeta_default_cluster_node_count to %d or remove it. Otherwise correct the group." % len(topology.nodes),
             )
 
@@ -43,7 +44,8 @@ def dynamic_count(topology: Topology) -> Faults:
         if not topology.static and count > len(topology.nodes):
             yield (
                 hosts,
-                "the node count is %d, but the group horaedb has only %d data nodes. HoraeMeta would never assign a shard." % (count, len(topology.nodes)),
+                "the node count is %d, but the group horaedb has only %d data nodes. Below DEFAULT_CLUSTER_NODE_COUNT, HoraeMeta assigns no shard."
+                % (count, len(topology.nodes)),
                 "Set horaemeta_default_cluster_node_count to at most %d, or add data nodes to the group." % len(topology.nodes),
             )
 

@@ -75,21 +75,22 @@ def taken_port(topology: Topology, _observed: Observation, states: States) -> Fa
 
 
 @rule("live.fixed")
-def fixed_value(topology: Topology, _observed: Optional[Observation], states: States) -> Faults:
-    """Find changes of the prefixes of HoraeMeta's and the data nodes' keys. The daemons would find no keys and start from nothing."""
+def fixed_value(topology: Topology, observed: Optional[Observation], states: States) -> Faults:
+    """Find changes of the values that define a cluster. With another prefix, the daemons would find no keys and start from nothing."""
     daemons: Sequence[Tuple[str, Sequence[Union[Member, Node]]]] = (("horaemeta", topology.members), ("horaedb", topology.nodes))
+    is_stopped = observed is not None and not observed.is_running
     for daemon, processes in daemons:
         for row in values_of_keys(daemon):
-            # The other fixed values are compared with the running cluster instead.
-            if row.change is not Change.NEVER or row.field not in ("cluster_name", "root_path"):
+            # The other fixed values are compared with the cluster itself, if it runs.
+            if row.change is not Change.NEVER or not (is_stopped or row.field in ("cluster_name", "root_path")):
                 continue
             values = [(process.host, runs_with(states, process.host, daemon).get(row.key, ""), getattr(process, row.field)) for process in processes]
-            changed = [(host, actual, configured) for host, actual, configured in values if actual not in ("", configured)]
+            changed = [(host, actual, configured) for host, actual, configured in values if actual not in ("", str(configured))]
             if changed:
                 _host, actual, configured = changed[0]
                 yield (
                     [host for host, _actual, _value in changed],
-                    "%s is %s, but the cluster was created with %s, and all of its keys are stored there." % (row.name, configured, actual),
+                    "%s is %s, but the cluster was created with %s." % (row.name, configured, actual),
                     "Set %s back to %s. A cluster with another value is a new cluster." % (row.name, actual),
                 )
 

@@ -88,7 +88,7 @@ TABLE: Mapping[str, Sequence[Union[Variable, Derived]]] = {
         Derived("advertise-peer-urls", "horaemeta_address", of_inventory=True),
         Variable("horaemeta_http_port", ROLLS, "http-port", Kind.PORT, "http_port", "HTTP_PORT"),
         Variable("horaemeta_default_cluster_name", NEVER, "default-cluster-name", Kind.TEXT, "cluster_name", "DEFAULT_CLUSTER_NAME"),
-        Variable("horaemeta_default_cluster_node_count", NEVER, "default-cluster-node-count", Kind.NUMBER, "node_count", "DEFAULT_CLUSTER_NODE_COUNT"),
+        Variable("horaemeta_default_cluster_node_count", ROLLS, "default-cluster-node-count", Kind.NUMBER, "node_count", "DEFAULT_CLUSTER_NODE_COUNT"),
         Variable("horaemeta_default_cluster_shard_total", NEVER, "default-cluster-shard-total", Kind.NUMBER, "shard_total", "DEFAULT_CLUSTER_SHARD_TOTAL"),
         Variable("horaemeta_topology_type", NEVER, "topology-type", Kind.TEXT, "topology_type", "TOPOLOGY_TYPE"),
         # The other members identify a member by its peer URL, which contains address and port.

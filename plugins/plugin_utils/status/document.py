@@ -191,6 +191,10 @@ def _remedy(topology: Topology, observation: Observation, problem: checks.Proble
     if problem.kind == checks.SILENT and problem.host is None:
         return "These tables are unavailable. horaedb.cluster.site starts a stopped data node."
     node_service = _service(host_states, problem.host or "", "horaedb")
+    node, record = topology.node(problem.host or ""), observation.record
+    is_emptied = node and record and node.name in record.nodes and node.name not in record.shards.values()
+    if node and is_emptied and host_states.get(node.host) and not node_service and problem == checks.node_problem(topology, observation, node.host):
+        return "This data node was removed. Remove it from the group horaedb and run horaedb.cluster.site."
     if node_service and not node_service["active"] and problem == checks.node_problem(topology, observation, problem.host or ""):
         return "Its service isn't running. horaedb.cluster.site starts it. If its disk is lost, see docs/troubleshooting.md#disasters."
     silent = [member for member in topology.members if (state := observation.member(member.host)) and not state.reachable]

@@ -24,8 +24,8 @@ WIDTH = 92
 OPTIONAL_COLUMNS = ("restarts", "memory", "address", "database", "up")
 # Longer lists of shards are replaced by their number.
 LONGEST_LIST = 14
-# Matches the version in a program's output, or the start of its digest if the build has no version.
-_VERSION = re.compile(r"\d+\.\d+\.\d+[\w.+-]*|(?<=sha256 )\w{7}")
+# Matches the version in a program's output, or the start of its commit or digest if the build has no version.
+_VERSION = re.compile(r"\d+\.\d+\.\d+[\w.+-]*|(?<=sha256 )\w{7}|(?<=Git commit:)[0-9a-f]{7}")
 
 
 def lines(document: Mapping[str, Any], now: datetime) -> list[str]:

@@ -32,7 +32,6 @@ argument_specs:
         description: Path of the program in an image.
       horaedb_install_method:
         type: str
-        choices: [binary, podman, docker]
         default: binary
         description:
           - With V(binary), systemd runs the program.

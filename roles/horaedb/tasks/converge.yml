@@ -37,8 +37,8 @@
     root: "{{ horaedb_install_dir | normpath }}"
     user: "{{ horaedb_user }}"
     group: "{{ horaedb_user }}"
-    binary: "{{ __horaedb_parts.binary if horaedb_install_method == 'binary' else omit }}"
-    image: "{{ __horaedb_parts.image if horaedb_install_method != 'binary' else omit }}"
+    binary: "{{ __horaedb_parts.binary if horaedb_install_method | lower == 'binary' else omit }}"
+    image: "{{ __horaedb_parts.image if horaedb_install_method | lower != 'binary' else omit }}"
     product: HoraeDB
     configs: "{{ [__horaedb_parts.config] + lookup('horaedb.cluster.run', 'users_configs') }}"
     environment: "{{ horaedb_environment }}"
@@ -72,7 +72,7 @@
         hint: It is set by horaedb_binary and horaedb_checksum.
       image:
         <<: *source
-        engine: "{{ horaedb_install_method }}"
+        engine: "{{ horaedb_install_method | lower }}"
         program: "{{ horaedb_image_binary }}"
         hint: >-
           The variables are horaedb_binary, horaedb_checksum and horaedb_image_binary, and for a login horaedb_cluster_registry_username and
@@ -84,7 +84,7 @@
         success_exit_status: [1]
         user: "{{ horaedb_user }}"
         group: "{{ horaedb_user }}"
-        command: "{{ '@dir@/horaedb-server' if horaedb_install_method == 'binary' else horaedb_image_binary }} --config @dir@/horaedb.toml"
+        command: "{{ '@dir@/horaedb-server' if horaedb_install_method | lower == 'binary' else horaedb_image_binary }} --config @dir@/horaedb.toml"
         writable: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
         directory: "{{ '@dir@' if horaedb_users else '' }}"
         log: *log
@@ -93,8 +93,8 @@
         private_users: "{{ horaedb_private_users | bool }}"
         extra: "{{ dict(horaedb_service_options | dictsort) }}"
         container: >-
-          {{ none if horaedb_install_method == 'binary'
-             else dict(engine=horaedb_install_method, name='horaedb', environment=horaedb_environment | list,
+          {{ none if horaedb_install_method | lower == 'binary'
+             else dict(engine=horaedb_install_method | lower, name='horaedb', environment=horaedb_environment | list,
                        options=lookup('horaedb.cluster.run', 'users_volumes') + horaedb_engine_options) }}
       files:
         name: horaedb

@@ -32,7 +32,6 @@ argument_specs:
         description: Path of the program in an image.
       horaemeta_install_method:
         type: str
-        choices: [binary, podman, docker]
         default: binary
         description:
           - With V(binary), systemd runs the program.
@@ -84,7 +83,6 @@ argument_specs:
         description: Number of shards, at least one for each data node. It can't be changed after the first deployment.
       horaemeta_topology_type:
         type: str
-        choices: [static, dynamic]
         default: static
         description:
           - With V(static), a shard stays on its data node until C(rebalance.yml) or C(remove_node.yml) moves it.

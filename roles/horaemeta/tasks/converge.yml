@@ -9,8 +9,8 @@
     root: "{{ horaemeta_install_dir | normpath }}"
     user: "{{ horaemeta_user }}"
     group: "{{ horaemeta_user }}"
-    binary: "{{ __horaemeta_parts.binary if horaemeta_install_method == 'binary' else omit }}"
-    image: "{{ __horaemeta_parts.image if horaemeta_install_method != 'binary' else omit }}"
+    binary: "{{ __horaemeta_parts.binary if horaemeta_install_method | lower == 'binary' else omit }}"
+    image: "{{ __horaemeta_parts.image if horaemeta_install_method | lower != 'binary' else omit }}"
     product: HoraeMeta
     configs:
       - name: horaemeta.toml
@@ -39,7 +39,7 @@
         hint: It is set by horaemeta_binary and horaemeta_checksum.
       image:
         <<: *source
-        engine: "{{ horaemeta_install_method }}"
+        engine: "{{ horaemeta_install_method | lower }}"
         program: "{{ horaemeta_image_binary }}"
         hint: >-
           The variables are horaemeta_binary, horaemeta_checksum and horaemeta_image_binary, and for a login horaedb_cluster_registry_username and
@@ -48,7 +48,8 @@
         description: HoraeMeta member of {{ preflight_result.topology.cluster }}
         user: "{{ horaemeta_user }}"
         group: "{{ horaemeta_user }}"
-        command: "{{ '@dir@/horaemeta-server' if horaemeta_install_method == 'binary' else horaemeta_image_binary }} --config @dir@/horaemeta.toml"
+        command: >-
+          {{ '@dir@/horaemeta-server' if horaemeta_install_method | lower == 'binary' else horaemeta_image_binary }} --config @dir@/horaemeta.toml
         writable: ["{{ horaemeta_data_dir | normpath }}"]
         log: *log
         stop_timeout: "{{ horaemeta_stop_timeout | int }}"
@@ -56,8 +57,9 @@
         private_users: "{{ horaemeta_private_users | bool }}"
         extra: "{{ dict(horaemeta_service_options | dictsort) }}"
         container: >-
-          {{ none if horaemeta_install_method == 'binary'
-             else dict(engine=horaemeta_install_method, name='horaemeta', environment=horaemeta_environment | list, options=horaemeta_engine_options) }}
+          {{ none if horaemeta_install_method | lower == 'binary'
+             else dict(engine=horaemeta_install_method | lower, name='horaemeta', environment=horaemeta_environment | list,
+                       options=horaemeta_engine_options) }}
       files:
         name: horaemeta
         user: "{{ horaemeta_user }}"

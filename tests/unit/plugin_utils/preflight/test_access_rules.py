@@ -5,13 +5,14 @@ from __future__ import annotations
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.rules import Ruleset
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import users
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access, advertised_addresses
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS, Access, advertised_addresses
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import access_needs, access_rules
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import open_ports
 
 from tests.support import certificate
 from tests.unit.helpers.model_inventory import DB, META, Case, check, good
+from tests.unit.plugin_utils.preflight.live_cluster import state
 
 FIREWALL, TLS = {"horaedb_cluster_firewall": True}, certificate.variables()
 USERS = {"horaedb_users": {"app": "canary"}}
@@ -165,3 +166,10 @@ def test_only_an_active_firewall_can_be_opened(present, expected):
     """Preflight must not refuse a port that the new rules would open. Planning rules on hosts without a firewall delays a refusal by 4 s."""
     host = access_needs.Host(Access.from_variables({**access_rules.VARIABLES, **FIREWALL}), present, has_daemon=False)
     assert access_needs.needs(good(), {"meta1": host})["may_open_ports"] == expected
+
+
+@pytest.mark.parametrize(("firewall", "count"), [(None, 3), (False, 2)])
+def test_an_omitted_protection_is_reported(firewall, count):
+    host = state("db1", access=["table", "https"], runs={"horaedb": {"server.auth.enable": "true"}})
+    findings = access_rules.omitted_protection(good(), host, Access.from_variables({**DEFAULTS, "horaedb_cluster_firewall": firewall}))
+    assert [finding.rule for finding in findings] == ["access.omitted"] * count

@@ -441,3 +441,7 @@ def test_a_data_node_with_a_closed_shard_is_not_healthy(make_world):
     first = replace(observation.nodes[0], shards=dict.fromkeys(observation.nodes[0].shards, "Opening"))
     report = status(world, observation=replace(observation, nodes=(first, *observation.nodes[1:])).to_dict())
     assert [node["host"] for node in report["nodes"] if not node["healthy"]] == ["db1"]
+
+
+def test_a_build_of_horaemeta_shows_its_commit():
+    assert table.version({"version": "HoraeMeta Server\nGit commit:%s\nGit branch:HEAD\nBuild date:2024/11/01T10:00:00" % ("57ca07b1" * 5)}) == "57ca07b"
