@@ -41,7 +41,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_monitoring_snapshot_hours": {"type": "float", "description": "Age of the last snapshot that raises an alert, 168 by default. 0: no alert."},
     "horaedb_monitoring_backup_hours": {"type": "float", "description": "The same for the last backup of each data node's rows."},
     "horaedb_monitoring_retention": {"type": "str", "description": "Time for which Prometheus keeps the metrics, `30d` by default."},
-    "horaedb_monitoring_receivers": {"type": "list", "elements": "dict", "no_log": True, "description": "Alertmanager's `receivers`. By default each gets all."},
+    "horaedb_monitoring_receivers": {"type": "list", "elements": "dict", "no_log": True, "description": "Alertmanager's `receivers`. Each gets all alerts."},
     "horaedb_monitoring_route": {"type": "dict", "description": "Keys of Alertmanager's `route` to replace, such as `repeat_interval` or `routes`."},
     "horaedb_monitoring_listen": {"type": "str", "description": "Address and port of Prometheus, `127.0.0.1:9090` by default."},
     "horaedb_monitoring_alertmanager_port": {"type": "int", "description": "Alertmanager's port on 127.0.0.1, 9093 by default."},

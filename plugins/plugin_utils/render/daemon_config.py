@@ -10,7 +10,7 @@ from typing import Any, Dict, List, Mapping, Optional, Union
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.redact import Redactor
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.tree import Tree, from_paths, merge
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.tree import Tree, from_paths, merge, with_sorted_keys
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.values import environment_text
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import values_of_keys, written
 
@@ -51,14 +51,14 @@ def horaemeta_config(topology: Topology, host: str, settings: Optional[Mapping[s
         "peer-urls": "http://0.0.0.0:%d" % member.peer_port,
         "advertise-peer-urls": member.peer_url,
     }
-    return merge(_file("horaemeta", member, derived), settings)
+    return merge(_file("horaemeta", member, derived), with_sorted_keys(settings))
 
 
 def storage_table(value: Optional[Mapping[str, Any]], data_dir: str) -> Tree:
     """Return an object_store or wal table. Type Local or RocksDB gets the data directory, unless the table sets its own."""
     kind = (value or {}).get("type", "Local")
     base = {"type": kind, "data_dir": data_dir} if kind in ("Local", "RocksDB") else {}
-    return merge(base, value)
+    return merge(base, with_sorted_keys(value))
 
 
 def horaedb_config(
@@ -90,7 +90,7 @@ def horaedb_config(
         "cluster_deployment.etcd_client.enable_shard_lock_fast_reacquire": True,
     }
     auth = {"server": {"auth": {"enable": True, "auth_type": "file", "source": USERS_FILE}}} if node.users_file == USERS_FILE else {}
-    return merge(merge(_file("horaedb", node, derived), auth), settings)
+    return merge(merge(_file("horaedb", node, derived), auth), with_sorted_keys(settings))
 
 
 def settings_of(daemon: str, values: Mapping[str, Any]) -> List[Any]:

@@ -13,9 +13,9 @@ Tree = dict[str, Any]
 
 
 def merge(base: Mapping[str, Any], over: Optional[Mapping[str, Any]]) -> Tree:
-    """Merge two trees deeply. Values in `over` win, and None removes the key. New keys are sorted."""
+    """Merge two trees deeply. Values in `over` win, and None removes the key."""
     merged: Tree = dict(base)
-    for key, value in sorted((over or {}).items(), key=lambda item: str(item[0])):
+    for key, value in (over or {}).items():
         if value is None:
             merged.pop(key, None)
         elif isinstance(value, Mapping):
@@ -34,3 +34,9 @@ def from_paths(values: Mapping[str, Any]) -> Tree:
             value = {step: value}
         tree = merge(tree, value)
     return tree
+
+
+def with_sorted_keys(value: Any) -> Any:
+    if isinstance(value, Mapping):
+        return {key: with_sorted_keys(value[key]) for key in sorted(value, key=str)}
+    return value

@@ -232,7 +232,7 @@ def test_other_accounts_are_neither_changed_nor_removed(tmp_path, account, remov
     context.machine.passwd = "horaedb:x:998:998:" + account.replace("DATA", str(tmp_path))
     run(context, "create_account", {"user": "horaedb", "home": "/new"})
     run(context, "remove_data", {"user": "horaedb", "paths": [str(tmp_path)], "confirmed": True})
-    assert context.machine.commands == ["getent", "getent"] + ["userdel"] * removed and bool(context.messages) is not removed
+    assert context.machine.commands == ["getent", "getent"] + ["userdel"] * removed and ("the account" in str(context.messages)) is not removed
 
 
 @pytest.mark.parametrize(("confirmed", "check_mode", "deleted"), [(True, False, True), (True, True, False), (False, False, False)])

@@ -99,7 +99,7 @@ def test_unsuitable_targets_are_refused_before_the_move(old_dir: pathlib.Path, t
     with pytest.raises(MoveRefused, match="isn't empty"):
         data_move.refuse(moves(old_dir, used_dir))
     with pytest.raises(MoveRefused, match="overlap"):
-        data_move.refuse(moves(old_dir, old_dir / "below"))
+        data_move.refuse(moves(old_dir, old_dir / "store/below"))
     with pytest.raises(MoveRefused, match="several directories"):
         data_move.refuse([*moves(old_dir, tmp_path / "new"), *moves(used_dir, tmp_path / "new")])
     monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=9))

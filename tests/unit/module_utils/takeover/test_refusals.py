@@ -159,6 +159,7 @@ def test_podman_behind_the_command_docker_is_podman(process):
 
 def test_a_folder_of_another_daemon_in_the_data_directory(process, monkeypatch, tmp_path):
     (tmp_path / "etcd").mkdir()
-    monkeypatch.setattr(processes, "running", lambda _program, daemons=(process(),): daemons)
+    daemon = process()
+    monkeypatch.setattr(processes, "running", lambda _program: [daemon])
     with pytest.raises(TakeoverRefused, match="etcd is in the data directory"):
         examine_former.examine_former(SimpleNamespace(machine=Host()), "horaedb", {"analytic.wal.data_dir": str(tmp_path)})

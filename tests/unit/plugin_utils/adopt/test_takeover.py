@@ -8,6 +8,7 @@ STORE, WAL = "analytic.storage.object_store.data_dir", "analytic.wal.data_dir"
 
 
 def former(store="/data", wal="", **more):
+    more = {"foreign": {store: [], wal: []}, "suspects": [], "choices": {}, **more}
     return {"directories": {STORE: store, WAL: wal or store}, "in_container": [], "is_install_dir_used": False, "shards": [], "starters": [], "pid": 7, **more}
 
 
