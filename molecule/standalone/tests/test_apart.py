@@ -51,7 +51,7 @@ def test_a_second_run_changes_nothing(apart: Path) -> None:
     """A second run also executes no module for a daemon if a shell command has found no change."""
     run = playbook.run("site.yml", apart)
     assert (run.rc, run.changed) == (0, 0), run.output
-    assert run.on("data") == 0, run.executions
+    assert run.on("data") == run.executions["data", "horaedb.cluster.data_check"] == 1, run.executions
 
 
 def test_a_restarted_data_node_keeps_its_shards_despite_a_slow_start(

@@ -185,7 +185,7 @@ INPUTS: dict[str, dict[str, Any]] = {
 RESULTS = frozenset({
     *("horaedb_cluster_failure", "horaedb_data_copy", "horaemeta_snapshot"),
     *("horaemeta_result", "horaedb_result", "meta_proxy_result", "shard_keeper_result"),
-    *("horaedb_agreed_tables", "horaedb_former_owner", "horaedb_logged_tables", "horaemeta_renumbered", "meta_proxy_https"),
+    *("horaedb_agreed_tables", "horaedb_former_owner", "horaedb_logged_tables", "horaemeta_renumbered", "meta_proxy_https", "horaedb_data_keeper_result"),
     # Set by the inventory plugin.
     *("horaemeta_learner", "horaemeta_etcd_version", "horaedb_registered_as", "horaedb_shards"),
 })

@@ -61,6 +61,6 @@ def data_keeper(node: Node, spec: Mapping[str, Any]) -> dict[str, Any]:
             extra={"RuntimeDirectory": KEEPER, **({} if spec["port"] else {"RestrictAddressFamilies": "~AF_INET AF_INET6"})},
             part_of="horaedb.service",
         ),
-        # The keeper is installed before HoraeDB, whose first start may already need a recovery.
-        "files": [{**account, "path": "/etc/sysusers.d/%s.conf" % KEEPER}],
+        # The keeper is installed before HoraeDB, whose first start may already need a recovery. sysusers.d gets HoraeDB's own copy.
+        "files": [{**account, "path": "/etc/%s/sysusers.conf" % KEEPER}],
     }

@@ -24,7 +24,7 @@ def test_the_files_are_written_to_a_relative_folder(tmp_path):
     assert rc == 0 and not (tmp_path / "out").exists(), output
     rc, output = play(tmp_path, {}, "-e", "horaedb_monitoring_dir=out")
     assert rc == 0, output
-    assert len(json.loads((tmp_path / "out/file_sd/horaedb-defaultCluster.json").read_text())) == 18
+    assert len(json.loads((tmp_path / "out/file_sd/horaedb-defaultCluster.json").read_text())) == 21
     assert {path.parent.name for path in tmp_path.glob("out/*/*")} == {"dashboards", "file_sd", "rules", "scrape_configs"}
 
 

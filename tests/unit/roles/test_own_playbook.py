@@ -19,12 +19,14 @@ ADDRESS = "{{ ansible_host | replace('0.0.0.', '0.0.1.') }}"
 ACCEPTED = {
     **{name: value for name, value in ALTERNATIVES.items() if not isinstance(value, Elsewhere) and name != "horaemeta_topology_type"},
     **dict.fromkeys(("horaemeta_address", "horaedb_address", "horaedb_server_addr", "horaedb_bind_addr"), ADDRESS),
+    "horaemeta_default_cluster_node_count": 2,
     **dict.fromkeys(("horaemeta_binary", "horaedb_binary"), "other-program"),
     **dict.fromkeys(("horaemeta_checksum", "horaedb_checksum"), CHECKSUM),
     **dict.fromkeys(("horaemeta_image_binary", "horaedb_image_binary"), "/bin/other"),
     "horaedb_users": {"app": "an-example-password"},
 }
 REFUSED = {
+    "horaedb_data_keeper_enabled": False,
     **dict.fromkeys(("horaemeta_install_method", "horaedb_install_method"), "rocket"),
     **dict.fromkeys(("horaemeta_engine_options", "horaedb_engine_options"), 5),
     "horaemeta_topology_type": "dynamic",
@@ -61,7 +63,7 @@ def test_play_variables_and_role_parameters_act_like_group_vars(tmp_path, values
     site = Site(tmp_path / "inventory", members=3, nodes=2)
     site.write("inventory/group_vars/all.yml", values)
     expected_files, expected_findings = outcome(site.run(plays()))
-    assert (len(expected_files), bool(expected_findings)) == ((15, False) if values is ACCEPTED else (0, True)), expected_findings
+    assert (len(expected_files), bool(expected_findings)) == ((17, False) if values is ACCEPTED else (0, True)), expected_findings
     for name, playbook in {
         "vars": plays({"vars": options(*member_roles)}, {"vars": options(*node_roles)}),
         "parameters": plays(*({"roles": [role(name, **options(name)) for name in roles]} for roles in (member_roles, node_roles))),

@@ -18,7 +18,7 @@ def test_a_dry_run_changes_nothing(world, keeper, node, tmp_path):
     world.hangs.add("meta1")
     keeper.wait_for_count("cures", "failed")
     assert (world.moves, world.revoked, world.cures) == ([], [], ()) and "dry run" in keeper.log
-    assert {path.name for path in tmp_path.iterdir() if path.suffix != ".py"} == {"keeper.json", "log"}
+    assert {path.name for path in tmp_path.iterdir() if path.suffix != ".pyz"} == {"keeper.json", "log"}
 
 
 def test_once_prints_the_state_and_changes_nothing(world, keeper, node):
