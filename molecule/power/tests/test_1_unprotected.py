@@ -90,6 +90,8 @@ def test_a_compaction_destroys_tables(node):
 def test_site_names_the_damage_and_protects_the_node_without_a_restart(node):
     damaged, process = node.rows.unreadable(), node.host.check_output("pidof horaedb-server")
     node.refused("site", "queries of these tables fail", *damaged)
+    # The manual's way to save the rows needs the compaction's result.
+    assert all(list(folder.glob("*.sst")) for folder in node.disk.path.glob("store/0/*"))
     for table in damaged:
         sql(node.rows.address, "DROP TABLE " + table)
         del node.rows.tables[table]

@@ -19,12 +19,9 @@ def host(on, cluster):
     until(cluster.problem, 60)
 
 
-def add_files(host, prefixes):
-    """No shard 99 exists, so HoraeDB doesn't open these tables."""
-    for name, content in FILES.items():
-        if name.startswith(prefixes):
-            script = 'mkdir -p "${1%/*}" && echo "$2" | base64 -d >"$1"'
-            host.check_output("runuser -u horaedb -- sh -c %s sh %s %s", script, DATA + "/" + name.replace("/0/", "/99/"), base64.b64encode(content).decode())
+def add_file(host, name, content):
+    script = 'mkdir -p "${1%/*}" && echo "$2" | base64 -d >"$1"'
+    host.check_output("runuser -u horaedb -- sh -c %s sh %s %s", script, DATA + "/" + name, base64.b64encode(content).decode())
 
 
 def wait_for(host, command):
@@ -32,7 +29,8 @@ def wait_for(host, command):
 
 
 def test_a_deleted_file_returns_after_an_unclean_end(host):
-    add_files(host, ("wal", "manifest", "store"))
+    for name, content in FILES.items():
+        add_file(host, name.replace("/0/", "/99/"), content)  # HoraeDB opens no shard 99
     wait_for(host, "test %s -ef %s" % (SST, LINK))
     host.check_output("systemctl stop %s && rm %s && systemctl kill --signal=KILL horaedb" % (DATA_KEEPER, SST))
     wait_for(host, "test -e %s && systemctl is-active %s" % (SST, DATA_KEEPER))
@@ -41,12 +39,12 @@ def test_a_deleted_file_returns_after_an_unclean_end(host):
 
 
 def test_status_and_the_final_test_name_a_damaged_table(host, inventory):
-    add_files(host, ("store/manifest/snapshot/" + CPU,))
+    add_file(host, "manifest/0/seg_99", FILES["manifest/0/seg_0"])
     host.check_output("systemctl stop " + DATA_KEEPER)
     try:
         status, site = (playbook.run(name, inventory) for name in ("playbooks/status.yml", "site.yml"))
     finally:
-        host.check_output("rm -r %s/store/manifest/snapshot/2" % DATA)
+        host.check_output("rm %s/manifest/0/seg_99" % DATA)
     assert all(run.rc != 0 and "these tables fail: cpu" in run.output for run in (status, site)), status.output + site.output
     assert "one is unprotected" in status.output and "one is unprotected" not in site.output
 

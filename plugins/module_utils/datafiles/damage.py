@@ -22,19 +22,24 @@ def damaged_tables(folders: Folders) -> List[Dict[str, Any]]:
         next(segment.records(path), None)
     if not folders.store:
         return []
-    suspects = {path for table in manifest.read_tables(folders) for path in table.missing_files(folders.store)}
+    suspects = {path for table in _live_tables(folders) for path in table.missing_files(folders.store)}
     damaged = []
     # A compaction records a deletion before it deletes the file, so the second reading has that record.
-    for table in sorted(manifest.read_tables(folders) if suspects else (), key=lambda table: table.name):
+    for table in _live_tables(folders) if suspects else ():
         missing = [path for path in table.missing_files(folders.store) if path in suspects]
-        if missing and table.name:
+        if missing:
             damaged.append({"name": table.name, "shard": table.shard, "missing": len(missing), "example": missing[0]})
     return damaged
 
 
+def _live_tables(folders: Folders) -> List[manifest.Table]:
+    """Omit tables that no log mentions. A dropped table's outdated snapshot stays behind when its shard moves away."""
+    return sorted((table for table in manifest.read_tables(folders) if table.name and table.shard is not None), key=lambda table: table.name)
+
+
 def in_shards(tables: Sequence[Mapping[str, Any]], shards: Sequence[int]) -> List[Mapping[str, Any]]:
     """Omit the remains of shards that another data node serves."""
-    return [table for table in tables if table["shard"] in (None, *shards)]
+    return [table for table in tables if table["shard"] in shards]
 
 
 def describe(host: str, tables: Sequence[Mapping[str, Any]]) -> str:

@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Read the tables of a data node and their SST files from the manifest: each table's snapshot, then its later records in the log.
 
-The field numbers are those of protos/engine/manifest.proto in apache/horaedb-proto.
+The field numbers come from protos/engine/manifest.proto in apache/horaedb-proto.
 """
 
 from __future__ import annotations

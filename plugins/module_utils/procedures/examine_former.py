@@ -102,7 +102,7 @@ def the_process(daemon: str) -> Process:
 
 
 def _foreign_names(daemon: str, path: str, directories: Sequence[str]) -> List[str]:
-    """Return the entries that the daemon hasn't created. Refuse those that a copy would take for its data."""
+    """Return the entries that the daemon hasn't created. Refuse names that a copy would take for its data."""
     names = ownership.foreign_names(path, ownership.DATA[daemon], directories)
     for name in set(names).intersection(ownership.own_names(path)):
         raise TakeoverRefused("%s/%s is in the data directory of %s, but belongs to another daemon. Move it away first" % (path, name, daemon))

@@ -15,7 +15,7 @@ from dataclasses import replace
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 
-# The values in HostState.runs with addresses. Each host has those of all members, and a keeper those of all data nodes.
+# The values in HostState.runs with addresses. Each host lists all members, and a keeper all data nodes.
 KEYS = ("initial-cluster", "node.addr", "cluster_deployment.etcd_client.server_addrs", "asks", "watches")
 
 

@@ -60,3 +60,9 @@ def test_a_compaction_during_the_check_is_no_damage(node, monkeypatch):
     readings = iter([before, after])
     monkeypatch.setattr(manifest, "read_tables", lambda _folders: next(readings).values())
     assert damage.damaged_tables(node.folders) == []
+
+
+def test_a_snapshot_whose_shard_has_left_is_no_damage(node):
+    shutil.rmtree(node.path / "manifest/0")
+    (node.path / SST).unlink()
+    assert damage.damaged_tables(node.folders) == []

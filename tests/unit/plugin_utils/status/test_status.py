@@ -414,7 +414,7 @@ def test_a_stopped_service_is_named_as_the_cause_of_a_silent_data_node(world, is
     assert ("isn't running" in remedy, "log" in remedy) == (not is_active, is_active)
 
 
-DAMAGED = {"name": "cpu", "shard": None, "missing": 2, "example": "/var/lib/horaedb/store/0/1/5.sst"}
+DAMAGED = {"name": "cpu", "shard": 0, "missing": 2, "example": "/var/lib/horaedb/store/0/1/5.sst"}
 
 
 @pytest.mark.parametrize(
