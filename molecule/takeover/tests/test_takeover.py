@@ -52,7 +52,7 @@ def test_one_host_from_a_shell(by_hand, cluster):
 
 
 NEIGHBOURS = """
-install -D -o ops /etc/hostname /data/horaedb0/other-app/orders.db && chown root: /data/horaedb0 && chmod 755 /data/horaedb0
+install -D -o ops /etc/hostname /data/horaedb0/other-app/orders.db && chown root: /data /data/horaedb0 && chmod 755 /data/horaedb0
 echo 'job_name: horaedb-server' >/data/jobs.yml
 printf '[Service]\\nExecStart=/usr/bin/tail -f /data/jobs.yml\\n' >/etc/systemd/system/horae-scraper.service && systemctl start horae-scraper
 echo 'exec horaedb-server' >~ops/start.sh && chmod +x ~ops/start.sh && mkdir -p /etc/cron.d

@@ -17,5 +17,5 @@
       The timer on {{ inventory_hostname }} has {{ item }}, but this run lacks that variable. Add it to the inventory, or remove the setting with
       -e {{ item.split('=')[0] }}="". No host has been touched.
   loop: "{{ __horaemeta_schedule.stdout_lines }}"
-  when: horaemeta_snapshot_calendar | default(true) is truthy and lookup('ansible.builtin.vars', item.split('=')[0], default=none) is none
+  when: horaemeta_snapshot_calendar | default(true) is truthy and not query('ansible.builtin.varnames', '^' ~ item.split('=')[0] ~ '$')
   any_errors_fatal: true
