@@ -129,7 +129,7 @@ class Resizable:
         view = self.cluster.assert_whole(60)
         assert not any("moving" in record for record in Keys(self.cluster).below(RECORD).values())
         for host in self.cluster.nodes:
-            folders = self.machines.on(host).check_output("find %s/wal -mindepth 1 -type d -printf '%%f '", DATA).split()
+            folders = self.machines.on(host).check_output("find %s/wal -mindepth 1 -name .kept -prune -o -type d -printf '%%f '", DATA).split()
             assert sorted(folders) == sorted(str(shard) for shard in view if view[shard] == host), host
             assert not self.machines.runs(host, "horaedb-transfer") and not self.machines.on(host).file("/run/horaedb-transfer").exists
 
