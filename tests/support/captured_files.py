@@ -14,3 +14,9 @@ def write(directory, files=FILES):
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_bytes(content)
     return directory
+
+
+def add_file(host, name, content):
+    """Write a file into the data directory of a lab host."""
+    script = 'mkdir -p "${1%/*}" && echo "$2" | base64 -d >"$1"'
+    host.check_output("runuser -u horaedb -- sh -c %s sh %s %s", script, "/var/lib/horaedb/" + name, base64.b64encode(content).decode())

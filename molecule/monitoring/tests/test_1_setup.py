@@ -10,7 +10,7 @@ from tests.support.monitored import SERVER
 
 def healthy_targets(cluster):
     members = [(host, job) for host in cluster.members for job in ("horaemeta", "horaedb-keeper", "horaedb-host")]
-    return dict.fromkeys([*members, *((host, job) for host in cluster.nodes for job in ("horaedb", "horaedb-proxy", "horaedb-host"))], "up")
+    return dict.fromkeys([*members, *((host, job) for host in cluster.nodes for job in ("horaedb", "horaedb-proxy", "horaedb-data-keeper", "horaedb-host"))], "up")
 
 
 def test_all_targets_are_up_and_a_second_run_changes_nothing(site, prometheus):

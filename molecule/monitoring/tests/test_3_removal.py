@@ -1,7 +1,9 @@
 """The monitoring can be turned off and goes with the cluster. Another Prometheus is never replaced."""
 
 import re
+import time
 
+from tests.support.captured_files import FILES, add_file
 from tests.support.cluster import NAME, until
 from tests.support.monitored import SERVER
 
@@ -12,11 +14,19 @@ def test_the_monitoring_is_turned_off_and_on_under_load(site, prometheus, files)
     with site.under_load():
         site.done("site", horaedb_monitoring_group="", horaedb_monitoring_dir="")
         for host in ("meta1", "db1"):
-            assert not re.search(r"(0\.0\.0\.0|\*):(12380|1239[01])", site.machines.on(host).check_output("ss -ltn"))
+            assert not re.search(r"(0\.0\.0\.0|\*):(12380|1239[012])", site.machines.on(host).check_output("ss -ltn"))
         site.done("site", horaedb_monitoring_group="monitoring", horaedb_monitoring_dir="db3:/srv/prometheus")
     site.clients.assert_kept()
     assert set(prometheus.targets().values()) == {"up"}
     assert site.machines.on("db3").file("/srv/prometheus/" + TARGETS).content_string == (files / TARGETS).read_text()
+
+
+def test_a_damaged_table_and_a_dead_data_keeper_raise_alerts(site, webhook):
+    began = time.monotonic()
+    add_file(site.machines.on("db1"), "manifest/99/seg_0", FILES["manifest/0/seg_0"])
+    with site.machines.stopped("horaedb-data-keeper", "db2"):
+        webhook.expect("HoraeDBTableDamaged", "db1", "horaedb.cluster.restore_data", began, 150)
+        webhook.expect("HoraeDBNodeUnprotected", "db2", "horaedb.cluster.site", began, 270)
 
 
 def test_destroy_removes_the_monitoring(site):

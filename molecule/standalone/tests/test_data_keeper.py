@@ -1,11 +1,10 @@
 """The data keeper and the check of the disk under systemd. The simulators have no segments, so the host gets captured ones."""
 
-import base64
 
 import pytest
 
 from tests.support import playbook
-from tests.support.captured_files import CPU, FILES
+from tests.support.captured_files import CPU, FILES, add_file
 from tests.support.cluster import until
 from tests.support.power import DATA_KEEPER
 
@@ -17,11 +16,6 @@ SST, LINK = ("%s/%s/%s/5.sst" % (DATA, folder, CPU) for folder in ("store", "sto
 def host(on, cluster):
     yield on("one")
     until(cluster.problem, 60)
-
-
-def add_file(host, name, content):
-    script = 'mkdir -p "${1%/*}" && echo "$2" | base64 -d >"$1"'
-    host.check_output("runuser -u horaedb -- sh -c %s sh %s %s", script, DATA + "/" + name, base64.b64encode(content).decode())
 
 
 def wait_for(host, command):

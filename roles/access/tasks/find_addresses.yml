@@ -18,3 +18,4 @@
   register: access_monitoring_sources
   failed_when: false  # The host keeps its former addresses, and the role monitoring reports it.
   ignore_unreachable: true
+  any_errors_fatal: false
