@@ -104,7 +104,7 @@ def slow_start(host: Any, unit: str, seconds: float) -> Iterator[None]:
     try:
         yield
     finally:
-        host.check_output("rm -r %s && systemctl daemon-reload", folder)
+        host.check_output("rm %s/slow.conf && systemctl daemon-reload", folder)
 
 
 @contextlib.contextmanager

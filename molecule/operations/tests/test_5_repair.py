@@ -106,7 +106,7 @@ def test_the_keepers_restore_forgotten_shards(cluster: Cluster, load: Load, keys
 
 
 def test_the_keepers_do_not_map_a_shard_without_its_files(cluster: Cluster, load: Load, keys: Keys, machines: Machines) -> None:
-    """An unmounted disk. The shards return once the node has its files again, and the rows survive a SIGKILL."""
+    """A wrong disk. The shards return once the node has its files again, and the rows survive a SIGKILL."""
     view, db2 = cluster.assert_whole(), machines.on("db2")
     lost = {shard for shard, host in view.items() if host == "db2"}
     until(keys.missing_heartbeats, 20)
@@ -114,6 +114,8 @@ def test_the_keepers_do_not_map_a_shard_without_its_files(cluster: Cluster, load
         with machines.stopped(KEEPER, *cluster.members), machines.stopped("horaedb", "db2"):
             until(lambda: still_mapped(cluster, lost), 25)
             db2.check_output("mkdir /var/lib/unmounted && mv /var/lib/horaedb/* /var/lib/unmounted")
+            # Without these folders, HoraeDB wouldn't start at all.
+            db2.check_output("install -d -o horaedb /var/lib/horaedb/manifest /var/lib/horaedb/store")
         until(lambda: None if "is Opening on" in machines.on(cluster.leader()).check_output(KEEPER_PAGE) else "the keeper reports no reason", 30)
         assert lost - set(cluster.view())
         db2.check_output("systemctl stop horaedb && rm -rf /var/lib/horaedb/* && mv /var/lib/unmounted/* /var/lib/horaedb && systemctl start horaedb")
