@@ -48,7 +48,8 @@ def refuse(moves: Sequence[Tuple[str, str]]) -> None:
         first_name = os.path.relpath(os.path.realpath(target), os.path.realpath(source)).split("/")[0]
         if common == os.path.realpath(target) or any(fnmatch(first_name, pattern) for pattern in ownership.ANY_DATA):
             raise MoveRefused("%s and %s overlap. Choose a target outside the source directory" % (source, target))
-        if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and (ownership.foreign_names(target) or not _is_identical(source, target)):
+        foreign = ownership.foreign_names(os.path.realpath(target), nested=targets)
+        if entries(target) and not os.path.exists(os.path.join(target, FILLING)) and (foreign or not _is_identical(source, target)):
             raise MoveRefused("%s isn't empty. Choose another directory, or empty this one if its files aren't needed" % target)
         existing_dir = target
         while not os.path.isdir(existing_dir):

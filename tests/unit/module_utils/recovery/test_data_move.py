@@ -179,3 +179,15 @@ def test_a_restore_leaves_files_of_other_programs_alone(old_dir, tmp_path):
     (old_dir / "orders.db").write_text("new")
     replaced = data_copy.restore(archive, [str(old_dir)], getpass.getuser(), "now")
     assert (old_dir / "orders.db").read_text() == "new" and sorted(os.listdir(replaced)) == ["manifest", "store"]
+
+
+def test_a_move_of_nested_directories_can_be_repeated(old_dir, tmp_path):
+    (old_dir / "logs/wal").mkdir(parents=True)
+    (old_dir / "logs/wal/seg_0").write_bytes(ROWS)
+    both = [*moves(old_dir, tmp_path / "new"), *moves(old_dir / "logs", tmp_path / "new/logs")]
+    data_move.move(both)
+    data_move.refuse(both)
+    assert not data_move.move(both) and (tmp_path / "new/logs/wal/seg_0").read_bytes() == ROWS
+    (tmp_path / "new/orders.db").touch()
+    with pytest.raises(MoveRefused, match="isn't empty"):
+        data_move.refuse(both)
