@@ -140,7 +140,7 @@ def _route(names: Sequence[str], own: Mapping[str, Any]) -> dict[str, Any]:
     routed = list(routed_receivers({"routes": own.get("routes")}))
     fallback = [name for name in names if name not in routed] or names
     # Alertmanager uses the first matching route unless it has `continue`.
-    routes = [*own.get("routes", ()), *({"receiver": name, "continue": True} for name in fallback)]
+    routes = [*(own.get("routes") or ()), *({"receiver": name, "continue": True} for name in fallback)]
     return {"receiver": next(iter(fallback), DISCARD), **route, "routes": routes}
 
 

@@ -97,10 +97,10 @@ def wrong_receiver(monitoring: Monitoring) -> Faults:
                 similar = difflib.get_close_matches(key.partition("_")[0], KINDS, 1, 0.8)
                 if not key.endswith("_configs") or (similar and key != similar[0] + "_configs"):
                     yield (host,), "%s has the unknown key %s." % (subject, key), "Write it like %s_configs." % next(iter(similar), "webhook")
-                elif not _is_list_of_mappings(receiver[key]):
+                elif not _is_list_of_mappings(receiver[key] or []):
                     yield (host,), "%s of %s isn't a list of dictionaries." % (key, subject), "Begin each entry with a dash."
         route = monitoring.value("route", host)
-        if not _is_list_of_mappings(route.get("routes", [])):
+        if not _is_list_of_mappings(route.get("routes") or []):
             yield (host,), "`routes` in horaedb_monitoring_route isn't a list of dictionaries.", "Begin each route with a dash."
         for name in routed_receivers(route):
             if name not in (*names, DISCARD):

@@ -136,3 +136,9 @@ def test_an_alert_without_a_route_reaches_a_receiver(routed, more, unmatched):
     own = {"routes": [{"receiver": name, "match": {"severity": "critical"}} for name in routed], **more}
     route = json.loads(inventory(receivers=[RECEIVER, {"name": "pager"}], route=own).monitoring().server_settings("mon1")["alertmanager_config"])["route"]
     assert ([child["receiver"] for child in route["routes"] if "match" not in child] or [route["receiver"]]) == unmatched
+
+
+def test_a_key_without_entries_is_accepted():
+    subject = inventory(receivers=[{**RECEIVER, "email_configs": None}], route={"routes": None})
+    assert subject.check()[0] == []
+    assert json.loads(subject.monitoring().server_settings("mon1")["alertmanager_config"])["route"]["receiver"] == "chat"
