@@ -6,11 +6,13 @@ import os
 import shutil
 import time
 
+import inotify
 import kept_files
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import protection
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage, manifest, protection
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import HEADER
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy, data_move
+from data_keeper import Job
 from data_metrics import metrics_text
 from log_sync import LogSync
 
@@ -110,3 +112,41 @@ def test_an_old_or_missing_report_is_a_problem(tmp_path, monkeypatch):
 def test_the_metrics_keep_a_name_as_text():
     assert metrics_text("", [{"name": 'a"\n', "missing": 2}]).endswith('missing_files{table="a\\"\\n"} 2\n')
     assert ["\nhoraedb_data_keeper_protected 1" in metrics_text(*state) for state in (("", []), ("it hangs", []), ("", None))] == [True, False, False]
+
+
+def test_a_second_write_within_one_tick_is_synced(node, monkeypatch):
+    synced, sync, now = [], LogSync([node.folders.wal]), (node.path / WAL).stat().st_mtime
+    monkeypatch.setattr(os, "fdatasync", synced.append)
+    monkeypatch.setattr(time, "time", lambda: now)
+    sync.run_once()
+    sync.run_once()
+    assert len(synced) == 2
+
+
+def test_a_file_that_returns_keeps_its_link(node):
+    node.link()
+    (node.path / SST).unlink()
+    node.link()
+    os.link(node.kept(SST), node.path / SST)
+    node.release()
+    assert node.kept(SST).exists()
+
+
+def test_dropped_events_are_an_error(tmp_path, monkeypatch):
+    watcher = inotify.Inotify()
+    watcher.watch(str(tmp_path))
+    (tmp_path / "1.sst").touch()
+    with monkeypatch.context() as patch, pytest.raises(OSError, match="too many files"):
+        patch.setattr(os, "read", lambda *_arguments: inotify.EVENT.pack(-1, inotify.OVERFLOW, 0, 0))
+        list(watcher.changes(5))
+
+
+def test_a_job_without_progress_is_a_problem(monkeypatch):
+    monkeypatch.setattr(Job, "start", lambda _self: None)
+    assert [bool(Job("sync", fail, 1, max_age).problem) for max_age in (60, -1)] == [False, True]
+
+
+def test_files_that_compactions_delete_during_the_check_are_no_damage(node, monkeypatch):
+    readings = iter([manifest.Table(7, "cpu", shard=0, files={number})] for number in (1, 2))
+    monkeypatch.setattr(manifest, "read_tables", lambda _folders: next(readings))
+    assert damage.damaged_tables(node.folders) == []

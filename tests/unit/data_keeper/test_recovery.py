@@ -125,3 +125,10 @@ def test_a_recovery_can_be_killed_at_any_step(monkeypatch):
             else:
                 assert step > 10 and results == [node.contents()] * step
                 break
+
+
+def test_the_blocked_log_of_a_moved_shard_is_left_alone(node):
+    (node.path / WAL).unlink()
+    (node.path / "wal/0").rmdir()
+    (node.path / "wal/0").touch()
+    assert node.recover() == []

@@ -145,3 +145,10 @@ def test_the_ci_script_succeeds_only_if_tests_ran_and_passed(tmp_path: Path, las
     result = subprocess.run([ROOT / ".ci" / "run"], env=environment, capture_output=True, text=True, check=False)
     assert ("test-ci\n" in result.stdout and result.stdout.endswith("24 passed, 0 failed, 0 skipped\n")) == (code == 0)
     assert result.returncode == code
+
+
+def test_the_power_cuts_need_the_real_daemons(monkeypatch):
+    monkeypatch.delenv("HORAE_DB_BIN", raising=False)
+    assert "molecule:power" not in [pack.name for pack in packs.select(packs.every_pack(), [])]
+    with pytest.raises(LabError, match="needs the real daemons"):
+        packs.select(packs.every_pack(), ["molecule:power"])

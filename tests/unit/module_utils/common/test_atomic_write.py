@@ -7,6 +7,7 @@ import pathlib
 
 import pytest
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import beside, replacing, unnamed
+from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
 
 
 class Killed(BaseException):
@@ -67,3 +68,16 @@ def test_an_unnamed_file_is_kept_if_renamed_and_removed_on_error(tmp_path: pathl
     with pytest.raises(ValueError, match="refused"), unnamed(str(tmp_path)) as (stream, name):
         raise ValueError("refused")
     assert os.listdir(tmp_path) == ["file"]
+
+
+def test_the_folder_is_synced_after_the_rename(tmp_path, monkeypatch):
+    synced = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append((os.fstat(descriptor).st_ino, os.listdir(tmp_path))))
+    with replacing(str(tmp_path / "file")) as stream:
+        stream.write(b"new")
+    assert synced[-1] == (tmp_path.stat().st_ino, ["file"])
+
+
+def test_a_failed_sync_is_an_error(tmp_path):
+    with pytest.raises(OSError, match="missing"):
+        sync_file_system(str(tmp_path / "missing"))

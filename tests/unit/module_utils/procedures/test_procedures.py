@@ -256,3 +256,10 @@ def test_only_the_daemons_entries_are_deleted_and_each_is_listed(tmp_path, check
     assert [name for name in own + foreign if (tmp_path / name).exists()] == own * check_mode + foreign
     listed = [line.partition("%s/" % tmp_path)[2] for line in context.messages[0].splitlines()[1:]]
     assert listed == ["logs/horaedb.log.1", "data/disk/store", "data/disk", "data/wal"] and "other-app" in context.messages[1]
+
+
+def test_a_foreign_file_in_a_nested_directory_stays(tmp_path):
+    (tmp_path / "wal/manifest").mkdir(parents=True)
+    (tmp_path / "wal/orders.db").touch()
+    run(Context(SimpleNamespace(), "db1", FakeMachine()), "remove_data", {"user": "x", "confirmed": True, "paths": [str(tmp_path), str(tmp_path / "wal")]})
+    assert [path.name for path in tmp_path.glob("wal/*")] == ["orders.db"]

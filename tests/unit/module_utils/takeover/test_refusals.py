@@ -163,3 +163,9 @@ def test_a_folder_of_another_daemon_in_the_data_directory(process, monkeypatch, 
     monkeypatch.setattr(processes, "running", lambda _program: [daemon])
     with pytest.raises(TakeoverRefused, match="etcd is in the data directory"):
         examine_former.examine_former(SimpleNamespace(machine=Host()), "horaedb", {"analytic.wal.data_dir": str(tmp_path)})
+
+
+def test_a_data_directory_with_other_files(tmp_path):
+    (tmp_path / "orders.db").touch()
+    with pytest.raises(TakeoverRefused, match="on db1 also contains orders"):
+        take_over.check_directories(SimpleNamespace(host="db1", data_dirs=[str(tmp_path)]), [], ["horaedb"])

@@ -296,6 +296,13 @@ CASES = [
         states={**states(*MEMBERS, member_holds=False), **states(*NODES)},
     ),
     LiveCase(
+        "a stopped cluster with another number of shards",
+        {"live.fixed": META},
+        ["horaemeta_default_cluster_shard_total", "back to 16"],
+        transform=all_down,
+        states={**states(), **states(*MEMBERS, runs={"horaemeta": {"default-cluster-shard-total": "16"}})},
+    ),
+    LiveCase(
         "a data node without its disk",
         {"data.node-empty": {"db2"}},
         ["/var/lib/horaedb/manifest", "horaedb.cluster.restore_data", "horaedb.cluster.replace_disk", "--limit db2"],

@@ -7,6 +7,7 @@ import pathlib
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -336,3 +337,9 @@ def test_directories_of_running_daemons_are_normalised() -> None:
     """Otherwise a daemon that was started with a trailing slash in its directory seems to have moved."""
     lines = ['runs horaemeta data-dir="/var/lib//horaemeta/"', "runs horaemeta log_dir=/var/log/./horaemeta", 'runs horaemeta storage-root-path="/a/"']
     assert runs_of("\n".join(lines)) == {"horaemeta": {"data-dir": "/var/lib/horaemeta", "log_dir": "/var/log/horaemeta", "storage-root-path": "/a/"}}
+
+
+@pytest.mark.parametrize("deployed", ["db1", "192.0.2.21"])
+def test_a_node_with_ansible_ssh_host_keeps_its_deployed_address(deployed):
+    topology = replace(good(), nodes=(replace(good().nodes[0], has_ssh_address=True),))
+    assert with_former_places(topology, {"db1": {"horaedb": {"node.addr": deployed}}}).nodes[0].address == deployed
