@@ -262,7 +262,10 @@ def copy_the_rest(link: Channel, leader: Leader, shard: int) -> Sequence[TableEn
             return entries
         source_sizes = link.list_source()  # a compaction may have deleted files
     if missing:
-        raise MoveFailed("rsync didn't copy %d files of %s, such as %s, so the shard stays there." % (len(missing), link.source.host, missing[0]))
+        raise MoveFailed(
+            "rsync didn't copy %d files of %s, such as %s, so the shard stays there. Check that they are regular files, and run the same command again."
+            % (len(missing), link.source.host, missing[0])
+        )
     raise MoveFailed("The files of shard %d still change on %s after it was closed. Run the same command again." % (shard, link.source.host))
 
 

@@ -108,7 +108,7 @@ beside() {
   sed -nE "s|^EnvironmentFile=(.*)/generations/.*|runs $1 install_dir=\\1|p; s|^StandardOutput=append:(.*)/[^/]*$|runs $1 log_dir=\\1|p
     s|^ReadWritePaths=(.*)|runs $1 state_dir=\\1|p" "/etc/systemd/system/$1.service"
   first "/etc/systemd/system/$1.service" EnvironmentFile=
-  [ ! -r "${value%%/*}/keeper.json" ] || echo "runs $1 watches=$(sed -n '/^    "nodes"/,/}/p' "${value%%/*}/keeper.json" | tr -d ' \\n')"
+  [ ! -r "${value%%/*}/keeper.json" ] || echo "runs $1 nodes=$(sed -n '/^    "nodes"/,/}/p' "${value%%/*}/keeper.json" | tr -d ' \\n')"
   property "$1" MainPID
   config=$(tr 2>/dev/null '\\0' '\\n' <"/proc/$value/cmdline" | grep '/haproxy\\.cfg$') || return 0
   echo "runs $1 asks=$(sed -n 's/^ *server .* \\([^ ]*\\) check port .*/"\\1",/p' "$config" | tr -d '\\n')"

@@ -29,7 +29,7 @@ class HostState:
     `places`: directory for data or logs -> its owner (numeric UID if the user doesn't exist), whether it has content, and its path without links.
     `links`: directory that is a link -> whether its target is a directory, and the target. `installed`: the daemons that have a unit.
     `runs`: daemon that is running, or is stopped and has data -> key of its file -> value at its start, including its user, install_dir and log_dir.
-    The keeper and the proxy only have directories. The proxy also has `asks`, the members' addresses, and the keeper `watches`, the nodes' names.
+    The keeper and the proxy only have their directories and a list of addresses: `nodes` and `asks`.
     `packages`: missing package that can't be installed -> reason.
     `access`: `ufw`, `firewalld` and `selinux` if they are active; `https` and `exporter` if these services are installed; `rules` if the collection has
     written firewall rules, `table` if its table is loaded, and `admitted` if the host still has the addresses in those rules.

@@ -16,7 +16,7 @@ from dataclasses import replace
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 
 # The values in HostState.runs with addresses. Each host lists all members, and a keeper all data nodes.
-KEYS = ("initial-cluster", "node.addr", "cluster_deployment.etcd_client.server_addrs", "asks", "watches")
+KEYS = ("initial-cluster", "node.addr", "cluster_deployment.etcd_client.server_addrs", "asks", "nodes")
 
 
 def with_deployed_names(topology: Topology, runs: Mapping[str, Mapping[str, Mapping[str, str]]]) -> Topology:

@@ -255,7 +255,7 @@ def _file_findings(topology: Topology, entry: Mapping[str, Any], host_state: Opt
         yield StatusFinding(WARNING, host, "its tables weren't checked", str(host_state.files["msg"]), "unchecked")
     # The keeper stops with HoraeDB.
     if entry["protected"] is False and (entry["service"] or {}).get("active"):
-        remedy = protection.REMEDY if node.has_data_keeper else "Set it to true, and run horaedb.cluster.site."
+        remedy = protection.REMEDY if node.has_data_keeper else "Set horaedb_data_keeper_enabled to true, and run horaedb.cluster.site."
         yield StatusFinding(WARNING, host, protection.describe(host, host_state.files["unprotected"]), remedy, "unprotected")
 
 
