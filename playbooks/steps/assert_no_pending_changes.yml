@@ -10,6 +10,10 @@
   tasks:
     - name: Compare the daemons with the inventory
       block:
+        - name: Keep HoraeDB's memory limits
+          ansible.builtin.add_host: {name: "{{ inventory_hostname }}", groups: horaedb_unchanged}
+          changed_when: false
+
         - name: Check HoraeMeta
           ansible.builtin.import_role: {name: horaedb.cluster.horaemeta, tasks_from: converge}
           check_mode: true

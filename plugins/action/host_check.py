@@ -97,7 +97,7 @@ class ActionModule(ActionBase):
             packages = _packages([*member_variables.values(), *node_variables.values()], several_members, access) if args["packages"] else []
             links = placement_rules.directories(topology)
             script = host_script.script(python, member_paths, node_paths, placement_rules.data_and_logs(topology), packages, links)
-            script += host_script.folders_script(topology, host)
+            script += host_script.folders_script(topology, host) + "".join(map(host_script.sizing_script, topology.nodes))
             # Standard input prevents a terminal, as for every module with pipelining. sudo must work without one.
             in_data = b"\n" if self._connection.is_pipelining_enabled() else None
             command_result = self._low_level_execute_command(output.framed(script + record.SCRIPT), executable="/bin/sh", in_data=in_data)

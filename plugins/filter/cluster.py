@@ -46,10 +46,11 @@ def horaedb_config(
     settings_: Mapping[str, Any] | None = None,
     object_store: Mapping[str, Any] | None = None,
     wal: Mapping[str, Any] | None = None,
+    memory: int = 0,
 ) -> dict[str, Any]:
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import daemon_config
 
-    return _render(daemon_config.horaedb_config, topology, host, settings_, object_store, wal)
+    return _render(daemon_config.horaedb_config, topology, host, settings_, object_store, wal, memory)
 
 
 def keeper_config(topology: Mapping[str, Any], host: str, spec: Mapping[str, Any]) -> dict[str, Any]:

@@ -38,6 +38,8 @@ notes:
   - C(local_wal_hosts) - The data nodes with a local WAL.
   - C(login) - The user and the password for the write-read test.
   - C(member) - This host's member in the topology.
+  - C(memory) - The MiB for this host's HoraeDB.
+  - C(memory_comment) - The line of HoraeDB's file that records them.
   - C(metadata_age) - The seconds since HoraeMeta's metadata was restored.
   - C(monitoring_server SERVERS) - The settings of Prometheus and Alertmanager on this host.
   - C(moves) - The hosts to move, with their groups for C(add_host).

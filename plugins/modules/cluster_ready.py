@@ -64,6 +64,11 @@ options:
       - Inventory host of a data node whose own state is ignored, because it will be restarted next, which may fix it.
       - Its forgotten shards still count, because a restart doesn't restore them.
     type: str
+  flush_all:
+    description: Flush every data node in the write-read test. With V(false), only data nodes that haven't written to their storage since their start.
+    type: bool
+    default: true
+    version_added: 0.7.0
   prove:
     description:
       - Run the write-read test once the cluster is complete. It writes one row into the table C(horaedb_cluster_smoke), flushes the memory of every data
@@ -243,7 +248,7 @@ def run(module: AnsibleModule, conditions: verify.Conditions, clock: Callable[[]
     if params["prove"] and not module.check_mode:
         user = params["login"] or {}
         login = (user["username"], user["password"] or "") if user.get("username") else None
-        test = verify.write_and_read(topology, max(0.0, params["timeout"] - elapsed), params["interval"], login)
+        test = verify.write_and_read(topology, max(0.0, params["timeout"] - elapsed), params["interval"], login, params["flush_all"])
         elapsed += test.elapsed
         result["proved"] = True
         for note in test.notes:
@@ -298,6 +303,7 @@ def main() -> None:
             away={"type": "list", "elements": "str", "default": []},
             settled={"type": "bool", "default": False},
             restarted={"type": "list", "elements": "str", "default": []},
+            flush_all={"type": "bool", "default": True},
             prove={"type": "bool", "default": False},
             login={"type": "dict", "options": {"username": {"type": "str"}, "password": {"type": "str", "no_log": True}}},
             record={"type": "bool", "default": False},

@@ -27,6 +27,7 @@ EXAMPLES = r"""
 RETURN = r"""
 kind: {description: "V(option) or V(disk.unreadable).", returned: failure, type: str}
 damaged: {description: "The tables that lack files, each with C(name), C(shard), C(missing) and C(example).", returned: success, type: list, elements: dict}
+unflushed: {description: "The reason why the data keeper's last flush failed, or an empty text.", returned: success, type: str}
 unprotected: {description: "The reason why a power cut could destroy tables, or an empty text.", returned: success, type: str}
 """
 
@@ -66,7 +67,7 @@ def main() -> None:
         module.fail_json(msg="the files of %s can't be read: %s. Check its disk." % (node.host, error), kind="disk.unreadable")
     if problem and node.has_data_keeper and not module.params["quiet"]:
         module.warn("%s. %s" % (protection.describe(node.host, problem), protection.REMEDY))
-    module.exit_json(changed=False, damaged=damaged, unprotected=problem)
+    module.exit_json(changed=False, damaged=damaged, unprotected=problem, unflushed=protection.read_flush_problem())
 
 
 if __name__ == "__main__":

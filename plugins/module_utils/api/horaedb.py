@@ -7,19 +7,34 @@
 from __future__ import annotations
 
 import base64
-from typing import Dict, Optional, Tuple
+import contextlib
+import queue
+import threading
+from typing import Dict, Optional, Tuple, Union
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, AnyPlace, Client, Daemon, parse_answer
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
+    Answer,
+    AnyPlace,
+    CallFailed,
+    Client,
+    Daemon,
+    Unreachable,
+    parse_answer,
+)
 
 # Name and password of a user.
 Login = Tuple[str, str]
+# Counters of a process: the flushes of tables with new rows, the successful ones among them, and the replayed batches of the WAL.
+FLUSH_ATTEMPTS, FLUSHES, REPLAYS = "table_flush_duration_count", "table_flush_sst_num_count", "wal_replay_apply_logs_duration_count"
+# Seconds. A flush or a replay may take LONGEST_WORK, as long as it completes a step within each STALLED.
+STALLED, LONGEST_WORK = 60.0, 3600.0
 
 
 class HoraeDB:
     """One data node. Every method raises http.CallFailed if it gets no valid answer."""
 
     def __init__(self, place: AnyPlace, client: Client) -> None:
-        self._daemon = Daemon(place, client)
+        self._daemon, self._place = Daemon(place, client), place
 
     @property
     def url(self) -> str:
@@ -44,6 +59,29 @@ class HoraeDB:
             headers["Authorization"] = "Basic " + base64.b64encode(":".join(login).encode()).decode()
         return self._daemon.call("POST", "/sql", {"query": statement}, headers)
 
+    def count(self, metric: str) -> int:
+        """Return the value of a counter. HoraeDB only lists a metric after its first use."""
+        lines = (line.partition(" ") for line in self._daemon.call("GET", "/metrics").text.splitlines())
+        return sum(int(value) for name, _space, value in lines if name == metric)
+
     def flush(self) -> Answer:
         """Write all tables in memory to storage. The answer's `failed` lists the tables that couldn't be written. Raises only Unreachable."""
-        return self._daemon.call("POST", "/debug/flush_memtable")
+        outcomes: queue.Queue[Union[Answer, CallFailed]] = queue.Queue()
+
+        def request() -> None:
+            try:
+                outcomes.put(Daemon(self._place, Client(LONGEST_WORK)).call("POST", "/debug/flush_memtable"))
+            except CallFailed as error:
+                outcomes.put(error)
+
+        threading.Thread(target=request, daemon=True).start()
+        flushes = None
+        while True:
+            with contextlib.suppress(queue.Empty):
+                outcome = outcomes.get(timeout=STALLED)
+                if isinstance(outcome, CallFailed):
+                    raise outcome
+                return outcome
+            earlier, flushes = flushes, self.count(FLUSHES)
+            if flushes == earlier:
+                raise Unreachable(self.url, "the flush has made no progress for %g s" % STALLED)

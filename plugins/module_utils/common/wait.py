@@ -33,10 +33,12 @@ def wait(
     interval: float,
     times: int = 1,
     clock: Clock = time,
+    is_advancing: Callable[[float], bool] = lambda _elapsed: False,
 ) -> Waited:
     """Call poll(seconds since the start) every `interval` until it has returned None `times` times in a row.
 
     The interval runs from start to start, so slow checks don't delay the next one. There is at least one check, and a last one at the end of `timeout`.
+    If is_advancing(seconds since the start) is then true, the timeout begins again.
     """
     start = clock.monotonic()
     deadline = start + timeout
@@ -50,6 +52,8 @@ def wait(
         if in_a_row >= times:
             return Waited(None, now - start)
         if is_last_poll or now >= deadline:
-            return Waited(missing or "it was ready only %d of %d times in a row" % (in_a_row, times), now - start)
+            if not is_advancing(now - start):
+                return Waited(missing or "it was ready only %d of %d times in a row" % (in_a_row, times), now - start)
+            deadline = clock.monotonic() + timeout
         is_last_poll = poll_start + interval >= deadline
         clock.sleep(max(0.0, (deadline if is_last_poll else poll_start + interval) - now))

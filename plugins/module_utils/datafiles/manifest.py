@@ -10,15 +10,14 @@ The field numbers come from protos/engine/manifest.proto in apache/horaedb-proto
 from __future__ import annotations
 
 import contextlib
-from dataclasses import dataclass, field
-from typing import Any, Dict, List, Optional, Set
+from dataclasses import dataclass, field, replace
+from typing import Any, Dict, List, Mapping, Optional, Set
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.metadata import fields
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, segment
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import excerpt, layout, segment
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import NO_TABLE
 
-# No table has this id, so HoraeDB only counts the sequence number of such a record.
-NO_TABLE = 2**63 - 1
 # The kinds of MetaUpdate.
 ADD_TABLE, EDIT_FILES, ALTER_SCHEMA, ALTER_OPTIONS, DROP_TABLE = 1, 2, 3, 4, 5
 # Raised by a field of another type than expected.
@@ -29,7 +28,7 @@ _MALFORMED = (AttributeError, TypeError, ValueError)
 class Table:
     """name: empty if the table was dropped. shard: None if its records have left the log. files: the numbers of its SST files.
 
-    A replay skips the WAL up to the sequence number `flushed`, and the manifest up to `snapshot_end`.
+    A replay skips the WAL up to the sequence number `flushed`, and the manifest up to `snapshot_end`. last_change: the sequence number of its last record.
     """
 
     id: int = 0
@@ -39,6 +38,8 @@ class Table:
     flushed: int = 0
     snapshot_end: int = 0
     files: Set[int] = field(default_factory=set)
+    last_change: int = 0
+    is_dropped: bool = False
 
     def missing_files(self, store: str) -> List[str]:
         folder = "%s/%d/%d" % (store, self.schema, self.id)
@@ -49,6 +50,7 @@ class Table:
         if kind == ADD_TABLE:
             values = _values(message)
             self.schema, self.id, self.name = int(values.get(1, 0)), int(values.get(2, 0)), values.get(3, b"").decode()
+            self.is_dropped = not self.name
         elif kind == EDIT_FILES:
             for number, content in fields(message):
                 if number == 3:
@@ -58,7 +60,7 @@ class Table:
                 elif number == 5:
                     self.files.discard(_values(content).get(2, 0))
         elif kind == DROP_TABLE:
-            self.name, self.files = "", set()
+            self.name, self.files, self.flushed, self.is_dropped = "", set(), 0, True
         elif kind not in (ALTER_SCHEMA, ALTER_OPTIONS):
             raise ValueError("unknown kind of change: %d" % kind)
 
@@ -70,7 +72,13 @@ def read_tables(folders: Folders) -> List[Table]:
         with contextlib.suppress(FileNotFoundError), open(path, "rb") as stream:
             table_id = int(path.split("/")[-2])
             tables[table_id] = decode_snapshot(stream.read()) or Table(table_id)
-    for shard, log in layout.numbered(folders.manifest).items():
+    return replay(folders.manifest, tables)
+
+
+def replay(root: str, snapshots: Mapping[int, Table]) -> List[Table]:
+    """Apply the logs in `root` to the snapshots, which are changed. Raises UnknownFormat."""
+    tables = {number: replace(table, id=number) for number, table in snapshots.items()}
+    for shard, log in layout.numbered(root).items():
         for path in layout.numbered(log, layout.SEGMENT).values():
             try:
                 _apply_segment(tables, shard, path)
@@ -92,11 +100,11 @@ def decode_snapshot(content: bytes) -> Optional[Table]:
 
 
 def _apply_segment(tables: Dict[int, Table], shard: int, path: str) -> None:
-    for record in segment.records(path):
+    for record in excerpt.Reading(path):
         if record.table == NO_TABLE:
             continue
         table = tables.get(record.table) or tables.setdefault(record.table, Table(record.table))
-        table.shard = shard
+        table.shard, table.last_change = shard, record.sequence
         if record.sequence > table.snapshot_end:
             if record.value[:1] != b"\0":
                 raise ValueError("unknown version")

@@ -17,11 +17,12 @@ STARTING = "the data keeper is still starting"
 # Seconds after which a report, or the last round of one of the keeper's jobs, is too old.
 MAX_AGE = 15.0
 REMEDY = "horaedb.cluster.site installs and starts the data keeper. If it already runs, check `journalctl -u %s` on that host." % KEEPER
+FLUSH_REMEDY = "Check HoraeDB's log for an error of the disk or the object store, correct it, and run horaedb.cluster.restart --limit %s."
 
 
-def write_report(problem: str, path: str = REPORT) -> None:
+def write_report(problem: str, path: str = REPORT, flush_problem: str = "") -> None:
     with open(path + ".new", "w", encoding="utf-8") as stream:
-        json.dump({"problem": problem, "monotonic": time.monotonic()}, stream)
+        json.dump({"problem": problem, "flush_problem": flush_problem, "monotonic": time.monotonic()}, stream)
     os.replace(path + ".new", path)
 
 
@@ -33,6 +34,15 @@ def read_problem(path: str = REPORT) -> str:
     except FileNotFoundError:
         return STARTING if os.path.isdir(os.path.dirname(path)) else "the data keeper isn't running"
     return "the data keeper hangs" if time.monotonic() - report["monotonic"] > MAX_AGE else str(report["problem"])
+
+
+def read_flush_problem(path: str = REPORT) -> str:
+    """Return why the keeper's last flush failed, or an empty text."""
+    try:
+        with open(path, encoding="utf-8") as stream:
+            return str(json.load(stream).get("flush_problem", ""))
+    except FileNotFoundError:
+        return ""
 
 
 def describe(host: str, problem: str) -> str:

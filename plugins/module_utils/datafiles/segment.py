@@ -19,6 +19,8 @@ from typing import Iterator, NamedTuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
 HEADER = b"\0HoraeDBWAL"
+# No table has this id, so HoraeDB only counts the sequence number of such a record.
+NO_TABLE = 2**63 - 1
 # Version, checksum, table id, sequence number, length of the value.
 _RECORD = struct.Struct(">BIQQI")
 _CHECKED = struct.Struct("<QQQ")
@@ -60,11 +62,11 @@ def has_header(path: str) -> bool:
     return start == HEADER
 
 
-def records(path: str) -> Iterator[Record]:
+def records(path: str, offset: int = len(HEADER)) -> Iterator[Record]:
     """Yield the records that HoraeDB would read; none if it has deleted the segment. Raises UnknownFormat."""
     with contextlib.suppress(FileNotFoundError), open(path, "rb") as stream:
-        remaining = os.fstat(stream.fileno()).st_size - len(HEADER) if has_header(path) else 0
-        stream.seek(len(HEADER))
+        remaining = os.fstat(stream.fileno()).st_size - offset if has_header(path) else 0
+        stream.seek(offset)
         while remaining >= _RECORD.size:
             version, checksum, table, sequence, length = _RECORD.unpack(stream.read(_RECORD.size))
             remaining -= _RECORD.size + length

@@ -12,11 +12,12 @@ statements fail in the meantime. An INSERT shows whether the table exists, becau
 
 from __future__ import annotations
 
+import contextlib
 import secrets
 from functools import partial
 from typing import Any, Callable, Dict, List, Optional, TypeVar
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB, Login
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import FLUSH_ATTEMPTS, FLUSHES, LONGEST_WORK, HoraeDB, Login
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Answer, CallFailed, Client, Unreachable, run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
@@ -57,9 +58,6 @@ ROUNDS = 5
 # default, HoraeDB's own client waits as long for HoraeMeta.
 SQL_TIMEOUT = 5.0
 
-# Seconds. A flush writes everything that a node has in memory, which takes longer if the object store is slow.
-FLUSH_TIMEOUT = 60.0
-
 # HoraeDB returns 400 both for a missing table and for a table that it can't route to yet. 5xx and 429 can be temporary too. All other errors are permanent.
 TEMPORARY_STATUSES = (400, 429, 500, 502, 503, 504)
 
@@ -95,10 +93,11 @@ class WriteReadTest:
     """A test that continues at the step that failed and doesn't repeat acknowledged steps.
 
     `is_complete`: returns True if the cluster's shards have no problems. Only then can a missing table be half created.
+    `flush_all`: also flush data nodes that have written to their storage, without a failure, since their start. Each flush creates a file for every table.
     """
 
-    def __init__(self, topology: Topology, is_complete: Callable[[], bool], login: Optional[Login] = None) -> None:
-        self._login = login
+    def __init__(self, topology: Topology, is_complete: Callable[[], bool], login: Optional[Login] = None, flush_all: bool = True) -> None:
+        self._login, self._flush_all = login, flush_all
         self._topology = topology
         self._nodes = topology.nodes
         self._is_complete = is_complete
@@ -203,7 +202,7 @@ class WriteReadTest:
         HoraeMeta(self._topology.members[-1].api, Client()).delete_table(self._topology.cluster, table)
 
     def _flush(self) -> None:
-        for node, failed_tables in self._on_every_node(_flush, FLUSH_TIMEOUT).items():
+        for node, failed_tables in self._on_every_node(_flush if self._flush_all else _flush_unproven, LONGEST_WORK).items():
             if failed_tables:
                 raise WriteReadFailed(
                     "data node %s couldn't flush %s to its storage. Check its log for a full disk or an error of the object store. After one failure, "
@@ -243,8 +242,16 @@ def _is_other_row(answer: Any) -> bool:
     return isinstance(rows, list) and len(rows) == 1 and isinstance(rows[0], dict) and isinstance(rows[0].get("nonce"), str)
 
 
+def _flush_unproven(node: Node) -> List[str]:
+    with contextlib.suppress(CallFailed):
+        api = HoraeDB(node.http, Client(SQL_TIMEOUT))
+        if 0 < api.count(FLUSH_ATTEMPTS) <= api.count(FLUSHES):
+            return []
+    return _flush(node)
+
+
 def _flush(node: Node) -> List[str]:
-    answer = _request_json(node, "the flush", HoraeDB(node.http, Client(FLUSH_TIMEOUT)).flush)
+    answer = _request_json(node, "the flush", HoraeDB(node.http, Client(SQL_TIMEOUT)).flush)
     if not isinstance(answer, dict) or not isinstance(answer.get("failed"), list):
         raise WriteReadFailed("the flush of data node %s answered %s, without saying what failed" % (node_label(node), answer))
     return [str(table) for table in answer["failed"]]

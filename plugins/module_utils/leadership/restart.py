@@ -7,7 +7,7 @@
 In a static cluster the leader permanently forgets the shards of a data node after 10 s without a heartbeat. A new leader only
 forgets data nodes that have sent a heartbeat to it, so the leadership is moved. The restart of a data node has these steps:
 
-1. RestartProtection.before_restart waits until the shard locks are renewed.
+1. RestartProtection.before_restart flushes the data node, and waits until the shard locks are renewed.
 2. Transaction (service/apply.py) restarts the unit.
 3. RestartProtection.move_leadership moves the leadership once if the data node is silent for too long.
 4. NodeShardsWait opens the node's shards as soon as it answers, waits until they are Ready, and calls step 3.
@@ -23,12 +23,12 @@ from typing import Any, List, Mapping, Optional, Sequence, Union
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import HoraeMeta
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import Clock
-from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards
+from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards, replay
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import shard_locks, transfer
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.hung import Cure
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.last_flush import Machine, flush_before_stop
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.opening import Opener
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
 
@@ -58,9 +58,10 @@ class RestartProtection:
         self._move = transfer.Move(topology, transfer.anybody_else)
         self._takeover_recorded = False
 
-    def before_restart(self, clock: Clock) -> None:
+    def before_restart(self, machine: Machine) -> None:
         """Wait for the moment to stop the daemon."""
-        shard_locks.wait_until_renewed(self._topology, self._node, clock=clock)
+        flush_before_stop(machine, self._node)
+        shard_locks.wait_until_renewed(self._topology, self._node, clock=machine)
 
     def move_leadership(self, elapsed: float, silent: bool) -> Optional[str]:
         """Try once to move the leadership if the data node is away for too long. Return what is missing, or None if there is nothing to do.
@@ -170,6 +171,9 @@ class NodeShardsWait:
         move_problem = self._protection.move_leadership(elapsed, node_problem is not None)
         return "%s; its shards aren't protected yet: %s" % (missing, move_problem) if move_problem else missing
 
+    def is_advancing(self, elapsed: float) -> bool:
+        return replay.is_advancing([_node(self._topology, self._host)], elapsed)
+
 
 class StopProtection:
     """Protection for the shards of a data node that is stopped for a long time: move the leadership once, and end its locks."""
@@ -180,6 +184,9 @@ class StopProtection:
         self._topology = topology
         self._move = transfer.Move(topology, transfer.anybody_else)
         self._stopped: Optional[float] = None
+
+    def before_stop(self, machine: Machine) -> None:
+        flush_before_stop(machine, self._node)
 
     def poll(self, elapsed: float) -> Optional[str]:
         """Try once to move the leadership. Return None once no leader can forget the shards."""

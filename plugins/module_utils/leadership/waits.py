@@ -14,7 +14,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Mapping, Optional, Protocol
+from typing import Any, Mapping, Optional, Protocol, runtime_checkable
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client
 
@@ -27,6 +27,12 @@ class Wait(Protocol):
 
         elapsed: seconds since the start of what is waited for, for example the stop of a daemon that restarts. Faults of daemons never raise an exception.
         """
+
+
+@runtime_checkable
+class Advancing(Protocol):
+    def is_advancing(self, elapsed: float, /) -> bool:
+        """Return True if the daemon works towards the condition, so that the timeout begins again."""
 
 
 def until_ready(spec: Mapping[str, Any], protection: Optional[Mapping[str, Any]] = None) -> Wait:

@@ -127,6 +127,10 @@ class Node:
         return tuple("%s/%s" % (parent, name) for parent, name in ((self.wal_dir, "manifest"), (self.store_dir, "store")) if parent)
 
     @property
+    def keeper_hooks(self) -> str:
+        return self.directories["horaedb_data_keeper_install_dir"] + "/current/hooks.sh"
+
+    @property
     def name(self) -> str:
         """The node's name in HoraeMeta."""
         return self.former_name or self.own_name

@@ -27,7 +27,6 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import TableEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT, CallFailed, Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
-from ansible_collections.horaedb.cluster.plugins.module_utils.health.write_read_test import FLUSH_TIMEOUT
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import SILENT_AFTER
@@ -225,7 +224,7 @@ def compare_rows(link: Channel, files: ShardFiles, progress: Dict[str, str]) -> 
 def catch_up(link: Channel, files: ShardFiles, leader: Leader) -> float:
     """Do all work that would lengthen the outage. Return the Unix time until which the copy is on the disk."""
     with contextlib.suppress(CallFailed):  # closing the shard flushes it too
-        HoraeDB(link.source.http, Client(FLUSH_TIMEOUT)).flush()
+        HoraeDB(link.source.http, Client()).flush()
     link.copy_rows(files.rows)
     link.copy_state(files.state)
     synced_at = 0.0

@@ -24,7 +24,7 @@ import tempfile
 import time
 from dataclasses import dataclass
 from functools import partial
-from typing import Dict, Iterator, List, Optional, Sequence
+from typing import Dict, List, Optional, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import run_parallel
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
@@ -126,8 +126,8 @@ class Channel:
             return {path: int(size) for size, path in re.findall(r"^(\d+) (.+)$", stream.read(), re.MULTILINE)}
 
     def _run_all(self, parts: Sequence[Part], *options: str) -> List[str]:
-        arguments = [*options, "--recursive", "--include-from=-", "--exclude=*"]
-        jobs = {number: partial(self._run, part, arguments, sorted(set(_patterns(part)))) for number, part in enumerate(parts)}
+        arguments = [*options, "--recursive", "--files-from=-", "--ignore-missing-args"]
+        jobs = {number: partial(self._run, part, arguments, part.folders) for number, part in enumerate(parts) if part.folders}
         # Each job ends within `seconds`. A limited copy runs one job at a time, so that the limit applies to their sum.
         results = [job() for job in jobs.values()] if self.limit else list(run_parallel(jobs, 1e6).values())
         return [line for lines in results for line in lines if line.startswith((">f", "*deleting"))]
@@ -170,18 +170,10 @@ class Channel:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def _patterns(part: Part) -> Iterator[str]:
-    """Yield rsync's patterns for the folders and their parents. rsync neither copies nor deletes other files."""
-    for folder in part.folders:
-        yield "/%s/**" % folder
-        while folder:
-            yield "/%s/" % folder
-            folder = os.path.dirname(folder)
-
-
 def _rsync(address: str, port: int, *arguments: str) -> List[str]:
     connect = "%s - OPENSSL:%s:%d,connect-timeout=5,%s" % (" ".join(SOCAT), address, port, _tls_options())
-    return ["env", "LC_ALL=C", "RSYNC_CONNECT_PROG=" + connect, "rsync", *arguments]
+    # Without RSYNC_OLD_ARGS, rsync compares each file with each requested folder.
+    return ["env", "LC_ALL=C", "RSYNC_OLD_ARGS=1", "RSYNC_CONNECT_PROG=" + connect, "rsync", *arguments]
 
 
 def _tls_options() -> str:

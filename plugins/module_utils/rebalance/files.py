@@ -17,6 +17,7 @@ import contextlib
 import json
 import os
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
 
@@ -115,8 +116,8 @@ class ShardFiles:
                 while path.startswith(part.destination):
                     paths.add(path)
                     path = os.path.dirname(path)
-            for path in paths:
-                sync_path(path)
+            with ThreadPoolExecutor(16) as pool:  # concurrent syncs share one flush of the disk's cache
+                list(pool.map(sync_path, paths))
 
     def install_logs(self) -> None:
         """Give the copied logs their names."""

@@ -191,6 +191,9 @@ def _stop_or_remove(host: Host, options: Mapping[str, Any], check_mode: bool, wi
         steps = remove.absent_plan(host, layout, service, service_spec.outside_of(options), service_spec.links_of(options))
     protected = options["state"] == "stopped" and bool(options.get("protection"))
     if not check_mode:
+        if protected and service.up:
+            _until_protected(options["protection"]).before_stop(host)
+            refuse_an_orphan(host, layout)
         remove.carry_out(host, layout, service, steps, options["min_age"], block=not protected)
         if protected:
             _wait_stopped(host, layout, lambda: _until_protected(options["protection"]), options["ready_timeout"])

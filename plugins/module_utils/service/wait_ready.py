@@ -10,7 +10,7 @@ from typing import Optional
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.redact import Redactor
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
-from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.waits import Wait
+from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.waits import Advancing, Wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.host import Host
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.inspect import service as read_service
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.log_tail import excerpt
@@ -50,7 +50,7 @@ class Watch:
 
     def until_ready(self, generation: str, until: Optional[Wait], timeout: float, crashes: int, restarted: bool) -> None:
         """Wait until the service is ready. Raises NotReady. `restarted`: ignore the process that ran before."""
-        base = self._before.restarts
+        base, deadline = self._before.restarts, timeout
         dead, crash_output, missing = None, "", None
         while True:
             service = read_service(self._host, self._layout)
@@ -72,7 +72,9 @@ class Watch:
             problem = _state_problem(service, generation, fresh) or missing
             if problem is None:
                 return
-            if elapsed >= timeout:
+            if elapsed >= deadline and isinstance(until, Advancing) and until.is_advancing(elapsed):
+                deadline = self._host.monotonic() - self._began + timeout
+            if elapsed >= deadline:
                 if service.died_of:
                     problem += "; it died of " + service.died_of
                 elif service.restarts == base and problem == missing:

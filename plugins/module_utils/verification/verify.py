@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Callable, Collection, Dict, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import Login
@@ -14,7 +15,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Ca
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
-from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards, write_read_test
+from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks, moved_shards, replay, write_read_test
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.checks import Problem
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation, shards_by_host
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
@@ -155,7 +156,8 @@ def wait_until_ready(conditions: Conditions, timeout: float, stable: int, interv
             raise failure(elapsed, str(blocking[0]))
         return str(blocking[0])
 
-    waited = wait(poll, timeout, interval, stable)
+    awaited_nodes = conditions.topology.nodes if conditions.scope == CLUSTER else ()
+    waited = wait(poll, timeout, interval, stable, is_advancing=partial(replay.is_advancing, awaited_nodes))
     if waited.missing is not None:
         raise failure(waited.elapsed, waited.missing)
     return Ready(observation, tuple(str(problem) for problem in problems), waited.elapsed)
@@ -169,9 +171,9 @@ class Tested:
     elapsed: float
 
 
-def write_and_read(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None) -> Tested:
+def write_and_read(topology: Topology, timeout: float, interval: float, login: Optional[Login] = None, flush_all: bool = True) -> Tested:
     """Write, flush and read through every data node. Raises Failed."""
-    test = write_read_test.WriteReadTest(topology, lambda: not Conditions(topology).check(Cure(topology))[1], login=login)
+    test = write_read_test.WriteReadTest(topology, lambda: not Conditions(topology).check(Cure(topology))[1], login=login, flush_all=flush_all)
     heading = "cluster %s looks ready but doesn't work" % topology.cluster
     try:
         waited = wait(test.poll, timeout, interval)

@@ -20,7 +20,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import STATE
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import data_protection
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import data_protection, sizing
 
 
 class RunState:
@@ -72,14 +72,26 @@ class RunState:
         """The drop-in of this host's `horaemeta` or `horaedb`."""
         model, host = Topology.from_dict(self.topology()), self._variables["inventory_hostname"]
         process = model.node(host) if daemon == "horaedb" else model.member(host)
-        return [data_protection.drop_in(process)] if process and process.data_folders else []
+        return [data_protection.drop_in(process)] if process else []
 
     def data_keeper(self, python: str, private_users: bool) -> dict[str, Any]:
         """The options of the module `daemon` for this host's data keeper."""
         host = self._variables["inventory_hostname"]
         node = next(node for node in Topology.from_dict(self.topology()).nodes if node.host == host)
         port = self.preflight.get("monitoring", {}).get("ports", {}).get(host, {}).get("horaedb-data-keeper", 0)
-        return data_protection.data_keeper(node, {"python": str(python), "private_users": private_users, "port": port})
+        wal_limit = int(self.value("horaedb_wal_limit_mib", None) or sizing.wal_limit_mib(self.memory()))
+        return data_protection.data_keeper(node, {"python": str(python), "private_users": private_users, "port": port, "wal_limit": wal_limit})
+
+    def memory(self) -> int:
+        """The MiB for this host's HoraeDB. Playbooks that refuse pending changes keep the installed value, also after a change of the hardware."""
+        state = self.value("preflight_host", {}).get("state", {})
+        if not state.get("memory") or (state["sized_for"] is not None and "horaedb_unchanged" in self._groups):
+            return int(state.get("sized_for") or 0)
+        has_member = Topology.from_dict(self.topology()).member(self._variables["inventory_hostname"]) is not None
+        return sizing.memory_mib(state["memory"], has_member, self.value("horaedb_service_options", {}), self.value("horaedb_engine_options", []))
+
+    def memory_comment(self) -> str:
+        return "%s%d\n" % (sizing.COMMENT, memory) if (memory := self.memory()) else ""
 
     def local_wal_hosts(self) -> list[str]:
         return [node["host"] for node in json.loads(self.topology())["nodes"] if node["wal"] == "Local"]

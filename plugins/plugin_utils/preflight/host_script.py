@@ -16,10 +16,11 @@ from collections.abc import Sequence
 from typing import Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import places as firewall_places
-from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MARK
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import places as takeover_places
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.paths import unfit_character
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import sizing
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.data_protection import was_used_command
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Change, values_of_keys
 
@@ -158,6 +159,8 @@ log_head() {
 echo "uid=$(id -u)"
 echo "architecture=$(uname -m)"
 echo "glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null)"
+first /proc/meminfo MemTotal:
+echo "memory=$value"
 first /etc/machine-id ''
 echo "machine=$value"
 first /proc/sys/kernel/random/boot_id ''
@@ -275,6 +278,12 @@ def folders_script(topology: Topology, host: str) -> str:
         for folder in process.data_folders
         if not unfit_character(root + folder)
     )
+
+
+def sizing_script(node: Node) -> str:
+    """Return the part that prints HostState.sized_for."""
+    path = shlex.quote(node.directories["horaedb_install_dir"] + "/current/horaedb.toml")
+    return '[ ! -e %s ] || { first %s %s; echo "sized_for=${value:-0}"; }\n' % (path, path, shlex.quote(sizing.COMMENT))
 
 
 def runs_script() -> str:

@@ -61,6 +61,9 @@ class HostState:
     is_taken_over: bool = False
     # Missing data folder -> whether its daemon has been ready with it.
     missing_folders: Mapping[str, bool] = field(default_factory=dict)
+    # MiB: the host's memory, and the memory for which the installed HoraeDB is configured. Before 0.7.0, that is 0.
+    memory: int = 0
+    sized_for: Optional[int] = None
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))
@@ -96,6 +99,8 @@ def parse(host: str, stdout: str) -> HostState:
         access=access_of(stdout),
         links=dict(_link(line) for line in lines if line.startswith("link ")),
         missing_folders=missing_folders_of(stdout),
+        memory=sum(_numbers(pairs.get("memory", ""))) // 1024,
+        sized_for=sum(_numbers(pairs["sized_for"])) if "sized_for" in pairs else None,
         has_unfinished_takeover="takeover" in pairs,
         installed=[line.split()[1] for line in lines if line.startswith("installed ")],
     )

@@ -10,6 +10,7 @@ from typing import Any, Dict, List, Mapping, Optional, Union
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.redact import Redactor
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import sizing
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.tree import Tree, from_paths, merge, with_sorted_keys
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.values import environment_text
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import values_of_keys, written
@@ -67,8 +68,9 @@ def horaedb_config(
     settings: Optional[Mapping[str, Any]] = None,
     object_store: Optional[Mapping[str, Any]] = None,
     wal: Optional[Mapping[str, Any]] = None,
+    memory: int = 0,
 ) -> Tree:
-    """Return the complete tree of HoraeDB's file on inventory host `host`.
+    """Return the complete tree of HoraeDB's file on inventory host `host`. memory: MiB for HoraeDB, or 0 for no limits.
 
     [analytic.wal] is always written. Without it the 2.1.0 release build panics, because
     its default (RocksDB) is not compiled in. Cache and tracing are in the data directory instead of /tmp.
@@ -90,7 +92,7 @@ def horaedb_config(
         "cluster_deployment.etcd_client.enable_shard_lock_fast_reacquire": True,
     }
     auth = {"server": {"auth": {"enable": True, "auth_type": "file", "source": USERS_FILE}}} if node.users_file == USERS_FILE else {}
-    return merge(merge(_file("horaedb", node, derived), auth), with_sorted_keys(settings))
+    return merge(merge(_file("horaedb", node, derived), {**auth, **sizing.settings(memory)}), with_sorted_keys(settings))
 
 
 def settings_of(daemon: str, values: Mapping[str, Any]) -> List[Any]:

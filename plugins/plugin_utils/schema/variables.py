@@ -131,6 +131,7 @@ TABLE: Mapping[str, Sequence[Union[Variable, Derived]]] = {
         Variable("horaedb_wal", MOVES, "analytic.wal", Kind.TABLE),
         Derived("analytic.storage.disk_cache_dir", "horaedb_data_dir"),
         Variable("horaedb_object_store", MOVES, "analytic.storage.object_store", Kind.TABLE),
+        Variable("horaedb_retention", ROLLS, "analytic.table_opts.ttl"),
         # The daemon reads CLUSTER_NAME, HORAEMETA_SERVER_ADDR and ETCD_ADDRS in this mode only.
         Derived("cluster_deployment.mode", of_inventory=True),
         Variable(
@@ -175,6 +176,7 @@ TABLE: Mapping[str, Sequence[Union[Variable, Derived]]] = {
         Variable("horaedb_limit_nofile", ROLLS),
         Variable("horaedb_private_users", ROLLS),
         Variable("horaedb_service_options", ROLLS),
+        Variable("horaedb_wal_limit_mib", ROLLS),
         Variable("horaedb_data_keeper_enabled", ROLLS),
         Variable("horaedb_data_keeper_executable", ROLLS),
         Variable("horaedb_data_keeper_install_dir", ROLLS),

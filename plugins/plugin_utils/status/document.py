@@ -21,6 +21,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtimes
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.disk_rules import NODE_REMEDY
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import crashes
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_look import HostStatus
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.site_plan import SiteChange
 
@@ -251,6 +252,11 @@ def _file_findings(topology: Topology, entry: Mapping[str, Any], host_state: Opt
         yield StatusFinding(severity, host, "%s is missing, so HoraeDB refuses to start" % folder, NODE_REMEDY % host, "disk-missing")
     if entry["damaged_tables"]:
         yield StatusFinding(ERROR, host, damage.describe(host, entry["damaged_tables"]), damage.REMEDY, "damaged")
+    for cause in host_state.crashes:
+        description, remedy = crashes.CAUSES[cause]
+        yield StatusFinding(WARNING if entry["healthy"] else ERROR, host, "within the last hour, " + description, remedy, cause)
+    if host_state.files.get("unflushed"):
+        yield StatusFinding(ERROR, host, "%s, so its WAL grows" % host_state.files["unflushed"], protection.FLUSH_REMEDY % host, "unflushed")
     if "msg" in host_state.files:
         yield StatusFinding(WARNING, host, "its tables weren't checked", str(host_state.files["msg"]), "unchecked")
     # The keeper stops with HoraeDB.

@@ -18,6 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd_snapshot 
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MANIFEST
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.host_state import missing_folders_of
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import crashes
 
 # A generation's manifest contains its version and is in the same directory as the unit's environment file. The next script also uses $shown
 # (preflight/host_script.py, which explains why the shell reads the files).
@@ -90,6 +91,8 @@ class HostStatus:
     snapshots: Sequence[str] = ()
     lost_folders: Sequence[str] = ()
     files: Mapping[str, Any] = field(default_factory=dict)
+    # The causes of HoraeDB's crashes in the last hour.
+    crashes: Sequence[str] = ()
 
 
 def units(topology: Topology, host: str) -> list[str]:
@@ -110,7 +113,7 @@ def outermost(paths: Sequence[str]) -> list[str]:
 
 
 def command(topology: Topology, host: str, snapshot_dir: str = "") -> str:
-    script = _SCRIPT % {"units": " ".join(units(topology, host)), "manifest": MANIFEST, "paths": shlex.join(directories(topology, host))}
+    script = _SCRIPT % {"units": " ".join(units(topology, host)), "manifest": MANIFEST, "paths": shlex.join(directories(topology, host))} + crashes.SCRIPT
     return script + _SNAPSHOTS % {"folder": shlex.quote(snapshot_dir)} if snapshot_dir and topology.member(host) else script
 
 
@@ -143,8 +146,9 @@ def parse(stdout: str, files: Optional[Mapping[str, Any]] = None) -> HostStatus:
         for block in blocks
         if (unit := block.get("Id", "").removesuffix(".service")) and block.get("LoadState") != "not-found"
     }
+    causes = tuple(cause for cause in crashes.CAUSES if "crash=" + cause in lines)
     lost_folders = tuple(folder for folder, was_used in missing_folders_of(stdout).items() if was_used)
-    return HostStatus(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)), lost_folders, files or {})
+    return HostStatus(services, disks, snapshot_dir, tuple(filter(SNAPSHOT_NAME.match, snapshots)), lost_folders, files or {}, causes)
 
 
 def _service(block: Mapping[str, str], uptime: Optional[int], versions: Mapping[str, str]) -> ServiceState:

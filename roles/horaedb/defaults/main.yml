@@ -38,6 +38,8 @@ horaedb_object_store:
 horaedb_wal:
   type: Local
 
+# Age at which the rows of new tables expire, such as 90d. null: HoraeDB's 7 days.
+horaedb_retention: null
 # Any other key of HoraeDB's configuration file. It overrides derived values; null removes a key.
 horaedb_settings: {}
 # Environment variables of the process. They OVERRIDE the configuration file. Preflight checks them.
@@ -65,3 +67,5 @@ horaedb_service_options: {}
 horaedb_data_keeper_enabled: true
 horaedb_data_keeper_executable: /usr/bin/python3
 horaedb_data_keeper_install_dir: /opt/horaedb-data-keeper
+# The data keeper flushes all tables after this much new WAL. null: 64, or less with little memory.
+horaedb_wal_limit_mib: null

@@ -25,16 +25,20 @@ TEXT = """\
 # HELP horaedb_data_keeper_protected 1 if the data node is protected from a power cut.
 # TYPE horaedb_data_keeper_protected gauge
 horaedb_data_keeper_protected %d
+# HELP horaedb_data_keeper_flush_failed 1 if HoraeDB couldn't write a table to its storage in the last flush.
+# TYPE horaedb_data_keeper_flush_failed gauge
+horaedb_data_keeper_flush_failed %d
 # HELP horaedb_data_keeper_missing_files Files of a damaged table that the manifest lists and the disk lacks.
 # TYPE horaedb_data_keeper_missing_files gauge
 """
 
 
-def metrics_text(problem: str, damaged: Optional[List[Dict[str, Any]]]) -> str:
+def metrics_text(problem: str, damaged: Optional[List[Dict[str, Any]]], flush_problem: str = "") -> str:
     """Return the metrics. damaged: None if the files couldn't be checked, which a recovery can't either."""
     escapes = str.maketrans({"\\": r"\\", '"': r"\"", "\n": r"\n"})
     counts = {table["name"].translate(escapes): table["missing"] for table in damaged or ()}
-    return TEXT % (not problem and damaged is not None) + "".join('horaedb_data_keeper_missing_files{table="%s"} %d\n' % item for item in counts.items())
+    state = TEXT % (not problem and damaged is not None, bool(flush_problem))
+    return state + "".join('horaedb_data_keeper_missing_files{table="%s"} %d\n' % item for item in counts.items())
 
 
 class Server(socketserver.ThreadingTCPServer):
@@ -65,7 +69,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response_only(200)
         self.send_header("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
         self.end_headers()
-        self.wfile.write(metrics_text(protection.read_problem(self.server.report), self.server.damaged).encode())
+        report = self.server.report
+        self.wfile.write(metrics_text(protection.read_problem(report), self.server.damaged, protection.read_flush_problem(report)).encode())
 
 
 def serve(port: int, report: str, check_arguments: Sequence[str]) -> None:

@@ -12,11 +12,9 @@ import contextlib
 import os
 import time
 from collections import deque
-from pathlib import Path
 from typing import Deque, Dict, List, Optional, Set, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, manifest
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import kept, layout
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders, kept_path
 from inotify import Inotify
 from log_sync import sync_segment
@@ -101,7 +99,7 @@ class Releaser:
                 sync_segment(path)
             self._release({(root, path) for root, path in self._due if root != self._folders.manifest})
             # An older copy of a snapshot is enough as long as the log has all later records.
-            if segments == self._copied_for or self._copy_snapshots():
+            if segments == self._copied_for or all(kept.copy_snapshots(self._folders.store).values()):
                 self._copied_for = segments
                 self._release(set(self._due))
         finally:
@@ -117,22 +115,6 @@ class Releaser:
                 elif not os.path.isdir(path) and not os.listdir(link):
                     os.rmdir(link)
             self._due.remove((root, path))
-
-    def _copy_snapshots(self) -> bool:
-        """Copy the changed manifest snapshots. Return False if HoraeDB was writing one of them."""
-        is_complete = True
-        for path in layout.snapshots_below(self._folders.store):
-            with contextlib.suppress(*GONE):
-                content, copy = Path(path).read_bytes(), Path(kept_path(self._folders.store, path))
-                if copy.exists() and copy.read_bytes() == content:
-                    continue
-                if manifest.decode_snapshot(content) is None:
-                    is_complete = False
-                    continue
-                copy.parent.mkdir(parents=True, exist_ok=True)
-                with replacing(str(copy)) as stream:
-                    stream.write(content)
-        return is_complete
 
 
 def _inodes(folder: str) -> Dict[str, int]:

@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Iterator, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, manifest, segment
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import excerpt, layout, manifest, segment
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import SEGMENT, Folders, kept_path, numbered
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.manifest import NO_TABLE, Table
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import Record
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.manifest import Table
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import NO_TABLE, Record
 from log_sync import sync_segment
 
 # The lead of a snapshot in a remote object store over the local logs is unknown. HoraeDB syncs a log after ten writes, which have far fewer records.
@@ -106,10 +106,9 @@ def _read_end(segments: Sequence[str]) -> Tuple[int, bool]:
     """Return the log's last sequence number, and whether the remains of other records follow it."""
     is_torn = False
     for path in reversed(segments):
-        last, end = 0, len(segment.HEADER)
-        for record in segment.records(path):
-            last, end = max(last, record.sequence), end + record.size
-        is_torn |= segment.has_bytes_after(path, end)
+        reading = excerpt.Reading(path)
+        last = max([reading.last.sequence if reading.last else 0, *(record.sequence for record in reading)])
+        is_torn |= segment.has_bytes_after(path, reading.end)
         if last:
             return last, is_torn
     return 0, is_torn

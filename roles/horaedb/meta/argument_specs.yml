@@ -124,6 +124,9 @@ argument_specs:
           - Types C(Local) and C(RocksDB) use O(horaedb_data_dir) unless the table has its own C(data_dir).
           - In an existing cluster, only local directories can change (C(move.yml)). Preflight refuses another type or the brokers of another Kafka; see
             docs/storage.md.
+      horaedb_retention:
+        type: str
+        description: Age at which the rows of new tables expire, such as V(90d). By default 7 days. Existing tables keep their value.
       horaedb_settings:
         type: dict
         default: {}
@@ -196,6 +199,9 @@ argument_specs:
         type: path
         default: /opt/horaedb-data-keeper
         description: Directory for the data keeper's program.
+      horaedb_wal_limit_mib:
+        type: int
+        description: The data keeper flushes all tables after this many MiB of new WAL. By default 64, or 1/32 of HoraeDB's memory if that is less.
   restart:
     short_description: Restarts a HoraeDB data node
     description:

@@ -63,7 +63,8 @@
       config:
         name: horaedb.toml
         content: >-
-          {{ lookup('horaedb.cluster.run', 'topology') | horaedb.cluster.horaedb_config(inventory_hostname, horaedb_settings, horaedb_object_store, horaedb_wal)
+          {{ lookup('horaedb.cluster.run', 'memory_comment') ~ lookup('horaedb.cluster.run', 'topology')
+             | horaedb.cluster.horaedb_config(inventory_hostname, horaedb_settings, horaedb_object_store, horaedb_wal, lookup('horaedb.cluster.run', 'memory'))
              | horaedb.cluster.to_toml }}
       binary:
         <<: &source {src: "{{ horaedb_binary }}", checksum: "{{ horaedb_checksum }}", version_command: [-V]}

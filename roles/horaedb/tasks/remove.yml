@@ -16,5 +16,5 @@
     __operation_removal:
       daemon: horaedb
       log_dir: "{{ horaedb_log_dir | normpath }}"
-      locks: [/run/horaedb-data.lock]
+      locks: [/run/horaedb-data.lock, /run/horaedb-oom-count, /run/horaedb-out-of-memory.prom, /run/horaedb-disk-full.prom]
       steps: "{{ horaedb_data_keeper_result.steps | default([]) + horaedb_result.steps | default([]) }}"

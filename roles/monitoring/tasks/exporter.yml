@@ -25,7 +25,7 @@
         # Debian's default would omit disks below /mnt and /media. Debian 11 only knows this former name of the option.
         command: >-
           /usr/bin/prometheus-node-exporter --web.listen-address=0.0.0.0:{{ __monitoring_port }} --collector.disable-defaults
-          --collector.cpu --collector.meminfo --collector.diskstats --collector.filesystem
+          --collector.cpu --collector.meminfo --collector.diskstats --collector.filesystem --collector.textfile --collector.textfile.directory=/run
           --collector.filesystem.ignored-mount-points=^/(dev|etc|proc|run|sys|snap|var/lib/docker|var/lib/containers)($|/)
         log: *log
         private_users: false

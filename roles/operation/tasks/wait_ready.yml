@@ -14,6 +14,7 @@
     timeout: "{{ operation_timeout }}"
     stable: "{{ 1 if operation_prove and lookup('horaedb.cluster.run', 'is_unchanged') else omit }}"
     prove: "{{ operation_prove }}"
+    flush_all: "{{ operation_goes_on }}"
     login: "{{ lookup('horaedb.cluster.run', 'login') if operation_prove else omit }}"
     damaged: "{{ lookup('horaedb.cluster.run', 'by_host', 'operation_checked_files', 'damaged') if operation_prove else omit }}"
     record: "{{ operation_prove }}"

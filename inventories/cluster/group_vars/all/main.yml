@@ -7,5 +7,8 @@ horaedb_binary: docker://apache/horaedb-server:v2.1.0
 horaemeta_topology_type: static
 horaemeta_default_cluster_shard_total: 8
 
+# Tables that clients create delete their rows at this age. Without it, after 7 days: docs/clients.md
+horaedb_retention: 90d
+
 # Only the cluster's hosts reach HoraeMeta, which has no passwords. For users, HTTPS and a list of clients, see docs/security.md.
 horaedb_cluster_firewall: true

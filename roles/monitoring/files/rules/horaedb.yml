@@ -173,6 +173,24 @@ groups:
         annotations:
           summary: The table {{ $labels.table }} lacks {{ $value }} files on {{ $labels.host }}, so its queries fail.
           description: Run horaedb.cluster.restore_data, or follow "Damaged tables" in docs/power.md.
+      - alert: HoraeDBOutOfMemory
+        expr: time() - max by (cluster, host) (label_replace(horaedb_crash_timestamp_seconds{cause="out-of-memory"}, "host", "$1", "instance", "(.*)")) < 900
+        labels: {severity: critical}
+        annotations:
+          summary: The kernel has killed HoraeDB on {{ $labels.host }} because it was out of memory.
+          description: Raise MemoryMax in horaedb_service_options or add memory, and run horaedb.cluster.site.
+      - alert: HoraeDBKilledByFullDisk
+        expr: time() - max by (cluster, host) (label_replace(horaedb_crash_timestamp_seconds{cause="disk-full"}, "host", "$1", "instance", "(.*)")) < 900
+        labels: {severity: critical}
+        annotations:
+          summary: HoraeDB on {{ $labels.host }} has died of SIGBUS, because the disk of its WAL was full or failing.
+          description: Free some space; HoraeDB then starts by itself. Check it with horaedb.cluster.status.
+      - alert: HoraeDBFlushFails
+        expr: max by (cluster, host) (label_replace(horaedb_data_keeper_flush_failed, "host", "$1", "instance", "(.*)")) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: HoraeDB on {{ $labels.host }} can't write tables to its storage, so its WAL grows.
+          description: Check its log, correct the storage, and run horaedb.cluster.restart --limit {{ $labels.host }}.
       - alert: HoraeMetaDatabaseNearQuota
         expr: >-
           max by (cluster, host) (label_replace(
