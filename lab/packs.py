@@ -31,7 +31,7 @@ SCENARIO_NEEDS = {
     **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
 }
 # The simulators have no storage engine.
-NEED_REAL_DAEMONS = ("molecule:power",)
+NEED_REAL_DAEMONS = tuple(f"molecule:{name}" for name in ("power", "workload", "large-workload", "memory"))
 # The unit tests of code that Ansible runs. They take as long as all other unit tests together.
 WITH_ANSIBLE = tuple(
     f"tests/unit/{name}" for name in ("action", "callback", "modules", "roles", "test_examples.py", "test_playbooks.py", "test_tags.py", "test_validate.py")

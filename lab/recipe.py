@@ -20,7 +20,7 @@ PACKAGES = (
     "python3-apt",  # as in Debian's cloud images: the package modules need it
     *("liblzma5", "zlib1g"),  # horaedb-server is linked against them
     *("etcd-server", "etcd-client"),  # the simulator runs a real etcd
-    *("haproxy", "podman", "crun", "rsync", "socat"),  # the roles install these if missing; preinstalled, so that tests download nothing
+    *("haproxy", "podman", "crun", "rsync", "socat", "restic"),  # the roles install these if missing; preinstalled, so that tests download nothing
     *("prometheus", "prometheus-alertmanager", "prometheus-node-exporter"),  # the same
     *("ufw", "firewalld"),  # both disabled; the scenario access enables them
 )

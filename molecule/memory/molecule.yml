@@ -1,0 +1,10 @@
+---
+# Half an hour of writes on data nodes with 1 GiB. Needs the real daemons.
+platforms:
+  - {name: meta1, groups: [horaemeta]}
+  - {name: meta2, groups: [horaemeta]}
+  - {name: meta3, groups: [horaemeta]}
+  - {name: db1, groups: [horaedb]}
+  - {name: db2, groups: [horaedb]}
+  - {name: db3, groups: [horaedb]}
+  - {name: client}

@@ -1,0 +1,11 @@
+---
+# Operations under a real load, and the examples of docs/clients.md. Needs the real daemons.
+platforms:
+  - {name: meta1, groups: [horaemeta]}
+  - {name: meta2, groups: [horaemeta]}
+  - {name: meta3, groups: [horaemeta]}
+  - {name: db1, groups: [horaedb]}
+  - {name: db2, groups: [horaedb]}
+  - {name: db3, groups: [horaedb]}
+  - {name: db4}
+  - {name: client}
