@@ -12,3 +12,4 @@ platforms:
   - {name: ext4}
   - {name: xfs}
   - {name: large}
+  - {name: limits}

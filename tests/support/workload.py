@@ -73,7 +73,7 @@ class Bulk(Background):
         missing = {}
         for table, times in self.batches.items():
             batches = sum(moment < before for moment in times)
-            rows = (site or self._site).query("SELECT count(value) AS n FROM %s WHERE time < %d" % (table, (self._start + batches) * 1000))
+            rows = (site or self._site).query("SELECT count(value) AS n FROM %s WHERE `timestamp` < %d" % (table, (self._start + batches) * 1000))
             missing[table] = batches * self.size - rows[0]["n"]
         return {table: rows for table, rows in missing.items() if rows}
 
@@ -181,7 +181,7 @@ class LoadedSite:
                 return str(error)
             return None
 
-        until(problem, 180)
+        until(problem, 120)
         return answers[0]
 
     def query(self, statement):

@@ -87,8 +87,8 @@ def test_a_compaction_destroys_tables(node):
     assert "NOT HEALTHY" in node.refused("status", "PROBLEM", *damaged, "docs/power.md").output
 
 
-def test_site_names_the_damage_and_protects_the_node_without_a_restart(node):
-    damaged, process = node.rows.unreadable(), node.host.check_output("pidof horaedb-server")
+def test_site_names_the_damage_and_protects_the_node(node):
+    damaged = node.rows.unreadable()
     node.refused("site", "queries of these tables fail", *damaged)
     # The manual's way to save the rows needs the compaction's result.
     assert all(list(folder.glob("*.sst")) for folder in node.disk.path.glob("store/0/*"))
@@ -96,9 +96,8 @@ def test_site_names_the_damage_and_protects_the_node_without_a_restart(node):
         sql(node.rows.address, "DROP TABLE " + table)
         del node.rows.tables[table]
     node.done("site")
-    assert node.host.check_output("pidof horaedb-server") == process
     assert "unprotected" not in node.done("status").output
     node.rows.create("u1", "u2")
     node.rows.take_lost()
     node.rows.assert_kept(cut_in_a_compaction(node))
-    until(lambda: node.host.run("find /var/lib/horaedb/*/.kept -type f -links 1 ! -name 'current*'").stdout or None, 20)
+    until(lambda: node.host.run("find /var/lib/horaedb/*/.kept -type f -links 1 ! -name 'current*' ! -name '*.excerpt'").stdout or None, 20)

@@ -127,7 +127,7 @@ def test_a_second_cut_during_the_recovery(nodes):
 def test_nothing_accumulates(nodes):
     def check(node):
         print(node.host.check_output("grep -ao '^data keeper: [a-z ]*/var/lib/horaedb/[a-z]*' /var/log/horaedb/horaedb.log | sort | uniq -c"))
-        until(lambda: node.host.check_output("find /var/lib/horaedb/*/.kept -type f -links 1 ! -name 'current*'") or None, 20)
+        until(lambda: node.host.check_output("find /var/lib/horaedb/*/.kept -type f -links 1 ! -name 'current*' ! -name '*.excerpt'") or None, 20)
         assert node.done("site").changed == 0
 
     on_both(check, nodes)

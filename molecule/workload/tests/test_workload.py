@@ -17,7 +17,7 @@ RESTART, CRASH, MOVE = 4, 12, 5
 
 @pytest.fixture(scope="module")
 def prometheus(site):
-    site.done("site")
+    assert "unprotected" not in site.done("site").output
     return Prometheus(site)
 
 
@@ -41,11 +41,11 @@ def test_a_run_without_changes_flushes_nothing(site, bulk):  # noqa: ARG001 (the
 
     before, run = flushes(), site.done("site")
     assert run.changed == 0 and before and flushes() == before
-    record("site.yml without changes and status.yml: seconds", (round(run.seconds), round(site.done("status").seconds)))
 
 
 def test_a_crash_with_a_nearly_full_wal(site, bulk):
-    bulk.fill(2_000_000)
+    while max(site.mib(host, "wal") for host in site.cluster.nodes) < 55:
+        bulk.fill(500_000)
     record("MiB of WAL before SIGKILL", [site.mib(host, "wal") for host in site.cluster.nodes])
     with bulk, site.outages("SIGKILL of all data nodes") as outages:
         site.kill_all()
@@ -94,4 +94,4 @@ def test_the_request_of_telegraf(site, prometheus):
     output, now = tomllib.loads(example("outputs.http"))["outputs"]["http"][0], time.time_ns()
     line = 'system,host=web1 load1=0.5,n_cpus=2i,uptime_format="1:02" %d\n' % now
     prometheus.host.check_output("curl -f --retry 3 --netrc --cacert %s %s --data-binary %s", output["tls_ca"], output["url"], line)
-    assert site.query("SELECT time, n_cpus FROM `system`") == [{"time": now // 10**6, "n_cpus": 2}]
+    assert site.query("SELECT `timestamp`, n_cpus FROM `system`") == [{"timestamp": now // 10**6, "n_cpus": 2}]

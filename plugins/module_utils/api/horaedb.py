@@ -26,7 +26,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
 Login = Tuple[str, str]
 # Counters of a process: the flushes of tables with new rows, the successful ones among them, and the replayed batches of the WAL.
 FLUSH_ATTEMPTS, FLUSHES, REPLAYS = "table_flush_duration_count", "table_flush_sst_num_count", "wal_replay_apply_logs_duration_count"
-# Seconds. A flush or a replay may take LONGEST_WORK, as long as it completes a step within each STALLED.
+# Seconds. A flush or a replay may take LONGEST_WORK, if it makes progress. A flush must complete a table within STALLED.
 STALLED, LONGEST_WORK = 60.0, 3600.0
 
 
@@ -60,8 +60,8 @@ class HoraeDB:
         return self._daemon.call("POST", "/sql", {"query": statement}, headers)
 
     def count(self, metric: str) -> int:
-        """Return the value of a counter. HoraeDB only lists a metric after its first use."""
-        lines = (line.partition(" ") for line in self._daemon.call("GET", "/metrics").text.splitlines())
+        """Return the value of a counter. HoraeDB only lists a metric after its first use. Like a flush, this has its own time limit."""
+        lines = (line.partition(" ") for line in Daemon(self._place, Client(STALLED / 6)).call("GET", "/metrics").text.splitlines())
         return sum(int(value) for name, _space, value in lines if name == metric)
 
     def flush(self) -> Answer:

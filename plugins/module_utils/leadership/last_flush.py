@@ -24,9 +24,8 @@ class Machine(Clock, Protocol):
 
 def flush_before_stop(machine: Machine, node: Node) -> None:
     """A failure doesn't prevent the stop: the WAL keeps the rows, and a restart is the remedy for failed flushes."""
-    api = HoraeDB(node.http, Client())
     for _round in range(2):
-        began = machine.monotonic()
+        api, began = HoraeDB(node.http, Client()), machine.monotonic()
         try:
             if not api.shards():
                 return

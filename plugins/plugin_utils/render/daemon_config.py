@@ -92,7 +92,7 @@ def horaedb_config(
         "cluster_deployment.etcd_client.enable_shard_lock_fast_reacquire": True,
     }
     auth = {"server": {"auth": {"enable": True, "auth_type": "file", "source": USERS_FILE}}} if node.users_file == USERS_FILE else {}
-    return merge(merge(_file("horaedb", node, derived), {**auth, **sizing.settings(memory)}), with_sorted_keys(settings))
+    return merge(merge(_file("horaedb", node, derived), {**auth, **sizing.settings(memory, node.has_data_keeper)}), with_sorted_keys(settings))
 
 
 def settings_of(daemon: str, values: Mapping[str, Any]) -> List[Any]:

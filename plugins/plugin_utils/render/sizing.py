@@ -35,10 +35,10 @@ def wal_limit_mib(memory: int) -> int:
     return max(1, min(WAL_LIMIT, memory // 32)) if memory else WAL_LIMIT
 
 
-def settings(memory: int) -> Tree:
+def settings(memory: int, has_keeper: bool) -> Tree:
     """Return the keys for this many MiB; none for 0."""
     keys = {
-        "db_write_buffer_size": memory * MIB // 4,
+        "db_write_buffer_size": memory * MIB // (2 if has_keeper else 4),
         # Otherwise every write adds up the memory of all tables.
         "mem_usage_sampling_interval": "1s",
         # A batch of 500 large writes needs gigabytes.
@@ -54,6 +54,9 @@ def settings(memory: int) -> Tree:
         # The default reserves 2 MiB for each table with one unflushed row.
         "table_opts.arena_block_size": 64 << 10,
     }
+    if has_keeper:
+        # HoraeDB's own flushes don't lock the table, and can lose a part of a concurrent write. The keeper's flushes do, so they must come first.
+        keys |= {"table_opts.write_buffer_size": max(32, min(1024, memory // 8)) * MIB, "compaction.max_unflushed_duration": "36500d"}
     return {"analytic": from_paths(keys)} if memory else {}
 
 

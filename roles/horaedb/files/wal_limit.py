@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Limit the unflushed rows, and with them the WAL, the memory and the time of a replay.
 
-HoraeDB's own limits flush single tables, but a segment stays until all of its tables are flushed. Its timer doesn't run while compactions are busy.
+HoraeDB's own limits flush single tables, but a segment stays until all of its tables are flushed. They can also lose rows (docs/planning.md).
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, shortening
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
 
 # Seconds after which a node with few writes is flushed, and between two attempts after a failure.
 MAX_AGE, RETRY = 3600.0, 60.0
@@ -28,10 +29,14 @@ class WalLimit:
 
     def __init__(self, folders: Folders, url: str, limit: int, excerpt_command: Sequence[str]) -> None:
         self._folders, self._limit, self._excerpt_command = folders, limit, excerpt_command
-        self._api = HoraeDB(url, Client())
+        self._place = Place(url)
         self._flushed_sizes: Dict[str, int] = {}
         self._due = time.monotonic() + MAX_AGE
         self.problem = ""
+
+    @property
+    def _api(self) -> HoraeDB:
+        return HoraeDB(self._place, Client())
 
     def run_once(self) -> None:
         with contextlib.suppress(CallFailed):  # HoraeDB starts or stops
