@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Dict, Iterator, Tuple, Union
+from typing import Dict, Iterator, List, Tuple, Union
 
 Field = Union[int, str, bytes]
 VARINT, BYTES = 0, 2
@@ -25,6 +25,18 @@ def _read_varint(data: bytes, at: int) -> Tuple[int, int]:
         if data[at - 1] < 0x80:
             return number, at
         shift += 7
+
+
+def pack(numbers: List[int]) -> bytes:
+    return b"".join(map(_varint, numbers))
+
+
+def unpack(data: bytes) -> List[int]:
+    numbers, at = [], 0
+    while at < len(data):
+        number, at = _read_varint(data, at)
+        numbers.append(number)
+    return numbers
 
 
 def encode(fields: Dict[int, Field]) -> bytes:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 from dataclasses import dataclass, field
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, List, Optional, Tuple
 
 from common import protobuf
 from common.etcd import Etcd, EtcdError, b64, drop, put
@@ -130,21 +130,41 @@ class Store:
         self._write([put("%s/node/%s" % (self._cluster(cluster), node), protobuf.encode({1: node, 3: milliseconds}))])
 
     def save_table(self, cluster: int, table: Table, shard_version: int) -> None:
-        value = json.dumps([table.id, table.name, table.shard, table.created_at, table.schema_name, table.schema])
-        self._write([put(self._table_key(cluster, table.id), value), self._version(cluster, table.shard, shard_version)])
+        """The real record has no columns. The simulator keeps them in the unused description."""
+        key, name_key = self._table_keys(cluster, table)
+        record = protobuf.encode({1: table.id, 2: table.name, 4: json.dumps(table.schema), 5: table.created_at})
+        view = self._view(cluster, table.shard, shard_version, [*self._read_view(cluster, table.shard)[1], table.id])
+        self._write([put(key, record), put(name_key, "%020d" % table.id), *view])
 
     def drop_table(self, cluster: int, table: Table, shard_version: int) -> None:
-        self._write([drop(self._table_key(cluster, table.id)), self._version(cluster, table.shard, shard_version)])
+        ids = [number for number in self._read_view(cluster, table.shard)[1] if number != table.id]
+        self._write([*map(drop, self._table_keys(cluster, table)), *self._view(cluster, table.shard, shard_version, ids)])
 
     def create_shards(self, info: ClusterInfo) -> None:
+        self._write([put("%s/schema/info/%020d" % (self._cluster(info.id), 0), protobuf.encode({2: info.id, 3: "public"}))])
         for shard in range(info.shard_total):
-            self._write([self._version(info.id, shard, 0)])
+            self._write(self._view(info.id, shard, 0, []))
 
-    def _table_key(self, cluster: int, table: int) -> str:
-        return "%s/table/%020d" % (self._cluster(cluster), table)
+    def _table_keys(self, cluster: int, table: Table) -> Tuple[str, str]:
+        schema = "%s/schema/%020d" % (self._cluster(cluster), 0)
+        return "%s/table/%020d" % (schema, table.id), "%s/table_name_to_id/%s" % (schema, table.name)
 
-    def _version(self, cluster: int, shard: int, version: int) -> Dict[str, Any]:
-        return put("%s/shard_view/%020d/latest_version" % (self._cluster(cluster), shard), str(version))
+    def _view(self, cluster: int, shard: int, version: int, ids: List[int]) -> List[Dict[str, Any]]:
+        folder = "%s/shard_view/%020d/" % (self._cluster(cluster), shard)
+        record = protobuf.encode({1: shard, 2: version, 3: protobuf.pack(ids), 4: int(time.time() * 1000)})
+        return [put(folder + "latest_version", "%020d" % version), put(folder + "%020d" % version, record), drop(folder + "%020d" % (version - 1))]
+
+    def _read_view(self, cluster: int, shard: int) -> Tuple[int, List[int]]:
+        """Return the shard's version and the ids of its tables."""
+        return self._read_views(cluster).get(shard, (0, []))
+
+    def _read_views(self, cluster: int) -> Dict[int, Tuple[int, List[int]]]:
+        values = {tuple(kv.key.split("/")[-2:]): kv.raw for kv in self._etcd.range(self._cluster(cluster) + "/shard_view/", prefix=True)}
+        return {
+            int(shard): (int(version), protobuf.unpack(dict(protobuf.fields(values[shard, version.decode()])).get(3, b"")))
+            for (shard, name), version in values.items()
+            if name == "latest_version"
+        }
 
     def load(self) -> List[Loaded]:
         entries = self._etcd.range("%s/cluster/info/" % self._base, prefix=True)
@@ -155,9 +175,11 @@ class Store:
         latest = self._etcd.get(base + "/cluster_view/latest_version")
         saved = self._etcd.get(base + "/cluster_view/" + latest.value) if latest else None
         view = decode_view(saved.raw) if saved else View()
-        tables = [Table(*json.loads(kv.value)) for kv in self._etcd.range(base + "/table/", prefix=True)]
-        versions = self._etcd.range(base + "/shard_view/", prefix=True)
-        return Loaded(info, view, tables, {int(kv.key.split("/")[-2]): int(kv.value) for kv in versions})
+        views = self._read_views(info.id)
+        shards = {number: shard for shard, (_version, ids) in views.items() for number in ids}
+        records = [{1: 0, **protobuf.decode(kv.raw)} for kv in self._etcd.range("%s/schema/%020d/table/" % (base, 0), prefix=True)]
+        tables = [Table(record[1], record[2], shards[record[1]], record[5], "public", json.loads(record[4])) for record in records if record[1] in shards]
+        return Loaded(info, view, tables, {shard: version for shard, (version, _ids) in views.items()})
 
     def shard_locks(self, cluster_name: str) -> Dict[int, str]:
         """Return the node that has the lock of each shard. The data nodes write these keys."""
