@@ -28,10 +28,11 @@ SHARING_SCENARIOS = ("access", "airgap", "artifacts", "container", "dynamic", "g
 # Software that single scenarios need besides Ansible and an engine.
 SCENARIO_NEEDS = {
     **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,), "former-inventory": (HISTORY,), "power": (HISTORY, DISKS)},
+    "recovery": (HISTORY,),
     **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
 }
 # The simulators have no storage engine.
-NEED_REAL_DAEMONS = tuple(f"molecule:{name}" for name in ("power", "workload", "large-workload", "memory"))
+NEED_REAL_DAEMONS = tuple(f"molecule:{name}" for name in ("power", "workload", "large-workload", "memory", "backup"))
 # The unit tests of code that Ansible runs. They take as long as all other unit tests together.
 WITH_ANSIBLE = tuple(
     f"tests/unit/{name}" for name in ("action", "callback", "modules", "roles", "test_examples.py", "test_playbooks.py", "test_tags.py", "test_validate.py")

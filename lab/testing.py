@@ -21,8 +21,8 @@ from lab.paths import ROOT
 
 REPORTS = ROOT / "build" / "reports"
 BYTECODE = ROOT / "build" / "code" / "hosts"
-# A pack that runs longer is taken to hang, and fails. The longest needs less than 25 minutes on 2 cores.
-HANG_MINUTES = 45
+# A pack that runs longer is taken to hang, and fails. The longest needs about 45 minutes on 2 cores.
+HANG_MINUTES = 70
 # A third pack would starve the others: on a slow machine an idle cluster takes half a processor.
 PACKS_AT_ONCE = 2
 _BUILDING = threading.Lock()

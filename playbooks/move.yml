@@ -118,3 +118,6 @@
 
 - name: Update the monitoring
   ansible.builtin.import_playbook: steps/monitor.yml
+
+- name: Set up the backups
+  ansible.builtin.import_playbook: steps/back_up.yml

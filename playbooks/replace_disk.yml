@@ -5,20 +5,20 @@
   ansible.builtin.import_playbook: steps/find_hosts.yml
 
 - name: Check the data node and list its lost tables
-  ansible.builtin.import_playbook: steps/validate_data_work.yml
-  vars: {maintenance_data: forget}
+  ansible.builtin.import_playbook: steps/check_backup_request.yml
+  vars: {__backup_work: forget}
 
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
-  vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}"}
+  vars: {preflight_downtimes: "{{ ansible_play_hosts_all }}", preflight_recover: true}
 
 - name: Admit the hosts in the firewalls
   ansible.builtin.import_playbook: steps/admit_hosts.yml
 
 - name: Delete the lost tables of the data node
-  ansible.builtin.import_playbook: steps/maintenance.yml
-  vars: {maintenance_data: forget}
-  when: maintenance_checked_disk.is_done is not defined
+  ansible.builtin.import_playbook: steps/lost_disk.yml
+  vars: {__backup_work: forget}
+  when: __backup_checked_disk.is_done is not defined
 
 - name: Restore forgotten shards
   ansible.builtin.import_playbook: steps/repair_shards.yml
@@ -29,4 +29,8 @@
 
 - name: Test the cluster and release the lock
   ansible.builtin.import_playbook: steps/verify.yml
+  when: not ansible_check_mode
+
+- name: Set up the backups
+  ansible.builtin.import_playbook: steps/back_up.yml
   when: not ansible_check_mode

@@ -42,3 +42,7 @@
 # All hosts and the group monitoring, if the cluster has monitoring: role monitoring
 - name: Set up the monitoring
   ansible.builtin.import_playbook: steps/monitor.yml
+
+# Data nodes, with horaedb_backup_repository: role backup
+- name: Set up the backups
+  ansible.builtin.import_playbook: steps/back_up.yml

@@ -149,3 +149,7 @@
 - name: Set up the monitoring
   ansible.builtin.import_playbook: steps/monitor.yml
   when: *is_taken_over
+
+- name: Set up the backups
+  ansible.builtin.import_playbook: steps/back_up.yml
+  when: *is_taken_over

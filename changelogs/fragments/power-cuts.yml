@@ -1,8 +1,8 @@
 ---
 major_changes:
   - >-
-    Earlier releases don't protect tables from a power cut. Run ``site.yml`` to install the data keeper on each data node with a local WAL. It needs no restart,
-    and limits the loss to the rows of the last 0.25 s (docs/power.md). With monitoring, it listens on port 12392.
+    Earlier releases don't protect tables from a power cut. Run ``site.yml`` to install the data keeper on each data node with a local WAL. It
+    limits the loss to the rows of the last 0.25 s (docs/power.md). With monitoring, it listens on port 12392.
 minor_changes:
   - The shard keeper is installed as one file, ``shard_keeper.pyz``.
 bugfixes:

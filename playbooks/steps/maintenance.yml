@@ -23,7 +23,7 @@
           ansible.builtin.add_host:
             name: "{{ item }}"
             groups: horaedb_to_take_out
-          loop: "{{ groups | horaedb.cluster.maintenance_order(hostvars, horaedb_downtime is not defined and maintenance_data is not defined) }}"
+          loop: "{{ groups | horaedb.cluster.maintenance_order(hostvars, horaedb_downtime is not defined) }}"
           changed_when: false
       rescue: &release_lock
         - name: Release the lock and report the failure

@@ -20,7 +20,7 @@
       when:
         - preflight_result.lives and not preflight_repair | bool
         - not (preflight_result.new_hosts or preflight_result.remote or preflight_result.lost or preflight_result.access.values() is any)
-        - not preflight_result.monitored
+        - not (preflight_result.monitored or preflight_result.backed_up)
 
     - name: Run the further checks
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: further_checks}

@@ -37,8 +37,9 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages im
 
 # Files that later tasks import, directly or through a lookup or filter.
 LATER_IMPORTS = (
-    *("module_utils.recovery.member_data", "plugin_utils.operation.access_state", "plugin_utils.render.systemd_unit"),
+    *("module_utils.recovery.member_data", "plugin_utils.operation.backup_state", "plugin_utils.render.systemd_unit"),
     *("plugin_utils.preflight." + name for name in ("argument_specs", "artifact_rules", "access_rules", "assignment_rules", "hook_rules", "inventory_rules")),
+    "plugin_utils.preflight.backup_rules",
 )
 # Ansible loads an action in its main process, before it forks a worker for each task and host. Otherwise each worker would compile these files for itself.
 for name in LATER_IMPORTS:

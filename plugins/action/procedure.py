@@ -31,7 +31,7 @@ LIMITS = ("ready_timeout", "stop_timeout", "keep_generations")
 DAEMON_STATE = ("generation", "stale", "before", "after")
 DOWNGRADE = "horaedb_cluster_allow_downgrade"
 # These procedures only work on files, so a play may run them without preflight.
-WITHOUT_CLUSTER = ("remove_data", "copy_the_rest")
+WITHOUT_CLUSTER = ("remove_data", "copy_the_rest", "run_backup")
 NO_CLUSTER = Topology("", "static", 0, 0, "", "", 0, (), ())
 
 

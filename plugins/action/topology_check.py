@@ -54,6 +54,7 @@ class ActionModule(ActionBase):
                 "seen_again": {"type": "list", "elements": "str", "default": []},
                 "repair": {"type": "bool", "default": False},
                 "restore": {"type": "bool", "default": False},
+                "recover": {"type": "bool", "default": False},
                 "only_stops": {"type": "bool", "default": False},
                 "start_over": {"type": "bool", "default": False},
                 "replaced": {"type": "list", "elements": "str", "default": []},
@@ -110,7 +111,7 @@ class ActionModule(ActionBase):
         info = args["acquired_lock"] or self._read_cluster(model, variables)
         if info.get("failed") or info.get("unreachable"):
             return dict(result, **info)
-        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import cluster_check, storage_rules
+        from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import backup_rules, cluster_check, storage_rules
 
         observation = Observation.from_dict(info["observation"])
         storage_to_take = str(self._templar.template(with_current_names(variables).get(storage_rules.TAKE)) or "")
@@ -121,6 +122,10 @@ class ActionModule(ActionBase):
         access_findings, result["access"] = self._check_access(reader, model, states, observation, args, run.limited)
         result["monitored"] = [host for host, state in states.items() if result["monitoring"] or "exporter" in state.access]
         findings = findings + verdict.findings + access_findings
+        repositories = {host: reader.of(host, {backup_rules.REPOSITORY: None})[backup_rules.REPOSITORY] for host in nodes if host in states}
+        with_timers = [host for host in repositories if "backup" in states[host].access]
+        result["backed_up"] = [host for host, repository in repositories.items() if repository or (repository == "" and host in with_timers)]
+        findings += backup_rules.omitted_repository([host for host in with_timers if repositories[host] is None])
         if errors(findings):
             self._release_lock(args["acquired_lock"], variables)
         # A role may repeat preflight inside an operation, whose lock a later step releases.
@@ -160,6 +165,7 @@ class ActionModule(ActionBase):
         from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
             access_rules,
             assignment_rules,
+            backup_rules,
             hook_rules,
             inventory_rules,
         )
@@ -170,6 +176,7 @@ class ActionModule(ActionBase):
         if not model.unreadable:
             values = {host: {**members.get(host, {}), **nodes.get(host, {}), **reader.of(host, access_rules.VARIABLES)} for host in names}
             findings += access_rules.problems(model.topology, values)
+            findings += backup_rules.wrong_settings(model.topology, {host: reader.of(host, backup_rules.VARIABLES) for host in nodes})
         assignment = reader.of(reader.play_hosts[0], {"horaedb_assignment_file": None})["horaedb_assignment_file"]
         if assignment and not model.unreadable:
             findings += assignment_rules.wrong_assignment(model.topology, str(assignment))

@@ -16,7 +16,7 @@ description:
   - This lookup is internal and may change in any release.
 options:
   _terms:
-    description: A name from the notes, and its arguments. Each name is a method in C(run_state.py) or C(access_state.py) in C(plugins/plugin_utils/operation).
+    description: A name from the notes, and its arguments. Each name is a method in C(plugins/plugin_utils/operation/*_state.py).
     type: list
     elements: str
     required: true
@@ -24,6 +24,9 @@ notes:
   - C(access) - This host's variables for the firewall and HTTPS.
   - C(admitted_host) - A host that the other hosts' firewalls admit, if they may block this host.
   - C(archive) - The path of this data node's backup.
+  - C(backup_minutes) - The interval of the backups.
+  - C(backup_python) - The interpreter of the backup timers.
+  - C(backup_timers) - Their program, units and settings.
   - C(by_host VARIABLE FIELD) - A registered result, or one of its fields, for each host of the play.
   - C(connections) - The results of the connection test.
   - C(daemons before|after) - The versions and generations, for the journal.
@@ -32,6 +35,7 @@ notes:
   - C(drop_in DAEMON) - The drop-in that protects the daemon's data.
   - C(excluded_hosts IS_RUNNING) - The running or the stopped hosts outside of this run.
   - C(excluded_running_hosts) - The hosts outside of this run with at least one running daemon.
+  - C(has_local_shards) - Whether single shards can be restored.
   - C(has_proxies) - Whether the data nodes reach HoraeMeta through haproxy.
   - C(is_unchanged) - Whether this run has changed nothing on a running cluster.
   - C(keyword NAME) - A keyword such as C(become), from the user's play or the command line.
@@ -48,6 +52,8 @@ notes:
   - C(pending_changes) - One sentence for each stopped or changed daemon on this host.
   - C(restarted_nodes) - The data nodes that this run restarts.
   - C(restarts) - The hosts to restart, with their groups for C(add_host).
+  - C(restic_environment) - The variables of restic, with the secrets.
+  - C(snapshot_shards PATH) - The tables of each shard in a snapshot on the controller.
   - C(stale_hosts DAEMON) - The hosts on which the daemon needs a restart, the leader last.
   - C(topology) - The topology as JSON, with the names and ports that this run has changed.
   - C(transfer_key) - A new key for the move of a shard.
@@ -73,10 +79,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.access_state import AccessState
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.backup_state import BackupState
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **_options: Any) -> list[Any]:
         method, *arguments = terms
-        return [getattr(AccessState(variables or {}, self._templar.template), method)(*arguments)]
+        return [getattr(BackupState(variables or {}, self._templar.template), method)(*arguments)]

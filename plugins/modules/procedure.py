@@ -29,6 +29,7 @@ options:
       username: {description: The name., type: str}
       password: {description: The password., type: str}
   transfer_key: {description: The key and the certificate for the move of a shard., type: str}
+  restic_environment: {description: The variables of restic as JSON., type: str}
   progress: {description: The completed steps of an unfinished procedure., type: dict, default: {}}
 """
 
@@ -40,6 +41,7 @@ RETURN = r"""
 unfinished: {description: The options with which to resume the procedure., returned: if the procedure waits for a task on a member's host, type: dict}
 hung: {description: Hosts of hung members., returned: with RV(unfinished), type: list, elements: str}
 is_done: {description: An earlier run has replaced the data of the data node., returned: by the checks of a lost disk, type: bool}
+is_resumed: {description: An earlier run has begun the same recovery., returned: by the checks of a lost disk, type: bool}
 shards: {description: The tables of each shard according to the log., returned: by C(read_logged_tables), type: dict}
 again: {description: The progress with which the action plugin repeats the call., returned: during a long copy, type: dict}
 packages: {description: Packages that the action plugin installs., returned: by C(find_programs), type: list, elements: str}
@@ -49,6 +51,11 @@ moves: {description: The planned moves of shards., returned: by C(plan_moves), t
 hosts: {description: The sources and targets of these moves., returned: by C(plan_moves), type: list, elements: str}
 notes: {description: The data node's notes about moved shards., returned: by C(read_move_notes), type: dict}
 places: {description: The host of each moved shard., returned: by C(locate_moved_shards), type: dict}
+copies: {description: The planned copies of shards as JSON., returned: by C(plan_recovery), type: list, elements: str}
+key: {description: Identifies the request., returned: by C(plan_recovery), type: str}
+absent: {description: The ids of tables that an archive lacks., returned: by C(fetch_shards), type: list, elements: int}
+is_foreign: {description: The repository belongs to another cluster., returned: by C(open_repository), type: bool}
+path: {description: The snapshot of the metadata., returned: by C(fetch_metadata), type: str}
 former: {description: The daemon that was started by hand., returned: by C(resume_former) and C(examine_former), type: dict}
 messages: {description: Information for the operator., returned: always, type: list, elements: str}
 kind: {description: The kind of failure., returned: failure, type: str}
@@ -93,6 +100,7 @@ def main() -> None:
             context={"type": "dict", "default": {}},
             login={"type": "dict", "options": {"username": {"type": "str"}, "password": {"type": "str", "no_log": True}}},
             transfer_key={"type": "str", "no_log": True},
+            restic_environment={"type": "str", "no_log": True},
             progress={"type": "dict", "default": {}},
         ),
         supports_check_mode=True,
@@ -108,6 +116,7 @@ def main() -> None:
         journal.clock(params["now"]),
         login=(user["username"], user["password"] or "") if user.get("username") else None,
         transfer_key=params["transfer_key"] or "",
+        restic_environment=params["restic_environment"] or "",
         progress=params["progress"],
         **params["context"],
     )

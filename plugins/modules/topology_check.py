@@ -48,6 +48,7 @@ options:
   downtimes: {description: Internal. Hosts whose planned downtime is no finding., type: list, elements: str, default: []}
   repair: {description: "Internal. Accept an interrupted repair, and changes that a repair doesn't apply.", type: bool, default: false}
   restore: {description: "Internal. Accept empty members, and refuse a working quorum.", type: bool, default: false}
+  recover: {description: Internal. Accept lost data nodes and an unfinished recovery., type: bool, default: false, version_added: 0.7.0}
   only_stops: {description: "Internal. Accept missing disks, because the run starts no daemon.", type: bool, default: false}
   start_over: {description: Internal. Accept differences from a cluster that was never verified and has no tables., type: bool, default: false}
   replaced: {description: Internal. Members that will rejoin or leave the cluster., type: list, elements: str, default: []}
@@ -210,6 +211,8 @@ start_over: {description: "Internal. The data directories by host, if the cluste
 access: {description: Internal. The work for the role C(horaedb.cluster.access)., returned: with O(live), type: dict}
 monitoring: {description: Internal. The work for the role C(horaedb.cluster.monitoring)., returned: when nothing is refused, type: dict}
 monitored: {description: Internal. Hosts that have or need exporters., returned: with O(live), type: list, elements: str}
+backed_up: {description: Internal. Data nodes that have or need backup timers., returned: with O(live), type: list, elements: str}
+held_nodes: {description: Internal. Data nodes that must not start yet., returned: with O(live), type: list, elements: str}
 empty_nodes: {description: Internal. Data nodes whose disk is missing., returned: with O(live), type: list, elements: str}
 new_hosts: {description: Internal. Hosts that lack one of their daemons., returned: with O(live), type: list, elements: str}
 unseen: {description: Internal. Hosts whose disks must be checked first., returned: with RV(findings), type: list, elements: str}

@@ -66,14 +66,15 @@ class Bulk(Background):
     def fill(self, rows):
         with ThreadPoolExecutor(3) as pool:
             for _ in range(rows // self.size // len(self.batches)):
-                list(pool.map(self.write, self.batches))
+                list((pool.map if all(self.batches.values()) else map)(self.write, self.batches))  # concurrent CREATEs fail
 
-    def missing(self, site=None, before=float("inf")):
-        """Return table -> the number of missing rows among those acknowledged before this time."""
+    def missing(self, site=None, before=None):
+        """Return table -> the number of missing rows among those acknowledged before the table's time in `before`."""
         missing = {}
         for table, times in self.batches.items():
-            batches = sum(moment < before for moment in times)
-            rows = (site or self._site).query("SELECT count(value) AS n FROM %s WHERE `timestamp` < %d" % (table, (self._start + batches) * 1000))
+            batches = sum(moment < (before or {}).get(table, float("inf")) for moment in times)
+            period = "`timestamp` >= %d AND `timestamp` < %d" % (self._start * 1000, (self._start + batches) * 1000)
+            rows = (site or self._site).query("SELECT count(value) AS n FROM %s WHERE %s" % (table, period))
             missing[table] = batches * self.size - rows[0]["n"]
         return {table: rows for table, rows in missing.items() if rows}
 

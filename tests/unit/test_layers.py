@@ -18,7 +18,7 @@ HOSTS, CONTROLLER = "module_utils", "plugin_utils"
 ORDER = {
     HOSTS: (
         *("errors", "common model", "api", "records storage datafiles", "health", "leadership scheduling"),
-        *("repair verification service recovery", "rebalance takeover", "procedures firewall"),
+        *("repair verification service recovery", "rebalance takeover", "backup", "procedures firewall"),
     ),
     CONTROLLER: ("schema", "render service remote", "inventory", "operation playbook", "artifacts", "preflight", "adopt bundle status"),
 }

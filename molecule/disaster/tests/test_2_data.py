@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
+import json
 import re
 from typing import Any
 
 from testinfra.host import Host
 
+from tests.support import playbook
 from tests.support.cluster import Cluster
 from tests.support.load import Load
 from tests.support.machines import Machines
 from tests.support.operator import Operator
 from tests.support.rows import Rows, make, spread
 
-BACKUP_KILL_POINTS = {
-    "after the node has stopped, before its data is held": ["TASK [horaedb.cluster.horaedb : Keep its data"],
-    "after the node has restarted, while the archive is written": ["TASK [horaedb.cluster.horaedb : Write and verify the archive]"],
-}
+BACKUP_KILL_POINTS = {"while the archive is written": ["Write and verify the archive]"]}
 
 
 def lose_disk(node: Host) -> None:
@@ -28,22 +27,20 @@ def test_a_data_node_with_a_lost_disk_is_restored_from_its_backup(operator: Oper
     view, rows, db1 = cluster.assert_whole(), Rows(cluster, "copied"), machines.on("db1")
     rows.write()
     db1.check_output("rm -rf /srv/copies && mkdir /srv/copies && mount -t tmpfs copies /srv/copies")
-    machines.on("db2").check_output("mkdir -p /srv/copies && mount -t tmpfs copies /srv/copies")
-    unmount_script = "while systemctl is-active -q horaedb; do sleep 0.05; done; umount -l /srv/copies"
-    machines.on("db2").check_output("nohup sh -c '%s' >/dev/null 2>&1 &" % unmount_script)
-    with load.phase("`backup_data.yml`, the backup directory is unmounted while the second data node is stopped"):
+    process = db1.check_output("systemctl show -p MainPID horaedb")
+    with load.phase("`backup_data.yml`, the backup directory isn't mounted on the second data node"):
         failed = operator.run("backup_data", extra={"horaedb_data_backup_dir": "/srv/copies"})
     assert failed.rc != 0 and "/srv/copies is on the system disk" in " ".join(failed.output.split())
-    assert cluster.assert_whole() == view, "the data node didn't return to service after the failed backup"
+    assert db1.check_output("rm /srv/copies/* && systemctl show -p MainPID horaedb") == process
     assert not db1.file("/var/lib/horaedb/.held-data").exists, "the held data still uses disk space"
-    with load.phase("`backup_data.yml`, one data node, killed twice"):
+    with load.phase("`backup_data.yml`, one data node, killed once"):
         operator.killed("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"}, at=BACKUP_KILL_POINTS)
         operator.done("backup_data", "--limit", "db1", extra={"horaedb_data_backup_dir": "/srv/copies"})
     load.assert_kept()
     # A table that HoraeMeta lists but the backup lacks, in a shard with other tables.
     new_table = spread(cluster, "since")["db1"][0]
     assert not db1.file("/var/lib/horaedb/.held-data").exists
-    [archive] = db1.check_output("ls /srv/copies/*.sha256").split()
+    archive = db1.check_output("ls /srv/copies/*.sha256").split()[-1]
     archive = archive[: -len(".sha256")]
     restore: dict[str, Any] = {"extra": {"horaedb_data_restore_from": archive}}
     operator.refused("restore_data", "--limit", "db1", expect=("db1 serves its shards", "nothing to restore"), **restore)
@@ -53,7 +50,7 @@ def test_a_data_node_with_a_lost_disk_is_restored_from_its_backup(operator: Oper
     db1.check_output("mv /srv/whole %s" % archive)
     wrong_backup = {"horaedb_data_restore_from": archive.replace("-db1-", "-db2-")}
     operator.refused("restore_data", "--limit", "db1", expect=("is a copy of db2",), extra=wrong_backup)
-    operator.killed("restore_data", "--limit", "db1", at={"while restoring": ["TASK [horaedb.cluster.horaedb : Restore its data]"]}, kill_after=0.5, **restore)
+    operator.killed("restore_data", "--limit", "db1", at={"while restoring": ["Write the tables and open the shards]"]}, **restore)
     restored = operator.done("restore_data", "--limit", "db1", **restore)
     assert re.search(r"Removed from HoraeMeta, [^:]*: [\w, ]*\b%s\b" % new_table, " ".join(restored.output.split()))
     assert cluster.assert_whole() == view
@@ -77,7 +74,7 @@ def test_a_lost_disk_without_a_backup_affects_only_its_own_tables(operator: Oper
     operator.refused("replace_disk", "--limit", "db2", expect=("the data directory can't be read", "/var/lib/horaedb/wal"), **consent)
     db2.check_output("rm -r /var/lib/horaedb")  # as with a new disk that is mounted on a parent directory
     operator.refused("replace_disk", "--limit", "db2", expect=(table, "-e horaedb_lost_disk=db2"))
-    delete_task = "TASK [horaedb.cluster.horaedb : Delete the metadata of lost tables"
+    delete_task = "Write the tables and open the shards"
     operator.killed("replace_disk", "--limit", "db2", at={"after the lost tables were deleted": [delete_task, "changed: [db2]"]}, **consent)
     operator.done("replace_disk", "--limit", "db2", **consent)
     assert cluster.assert_whole() == view
@@ -88,3 +85,24 @@ def test_a_lost_disk_without_a_backup_affects_only_its_own_tables(operator: Oper
     new_rows.write()
     new_rows.assert_kept()
     assert operator.done("site").changed == 0
+
+
+def test_the_role_maintenance_saves_and_restores_a_whole_disk(cluster, load, machines, inventory, tmp_path):
+    rows, db3 = Rows(cluster, "whole"), machines.on("db3")
+    rows.write()
+
+    def run(work, **inputs):
+        plays = [
+            {"import_playbook": "horaedb.cluster.steps.preflight_and_lock", "vars": {"preflight_downtimes": ["db3"]}},
+            {"hosts": "db3", "gather_facts": False, "roles": [{"role": "horaedb.cluster.maintenance", "vars": {"maintenance_data": work}}]},
+            {"import_playbook": "horaedb.cluster.steps.verify"},
+        ]
+        (tmp_path / "own.yml").write_text(json.dumps(plays))
+        result = playbook.run(str(tmp_path / "own.yml"), inventory, variables=inputs)
+        assert result.rc == 0, result.output
+
+    run("save", horaedb_data_backup_dir="/srv/whole", horaedb_data_backup_same_disk=True)
+    lose_disk(db3)
+    run("restore", horaedb_data_restore_from=db3.check_output("ls /srv/whole/*.sha256").removesuffix(".sha256"))
+    rows.assert_kept()
+    load.start_again()

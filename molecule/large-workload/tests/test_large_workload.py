@@ -1,10 +1,12 @@
 """The cost of the playbooks and the keepers at three sizes. Each size builds on the one before."""
 
+import re
 import resource
 import time
 
 import pytest
 
+from tests.support import backups
 from tests.support.workload import Bulk, record
 
 KEEPERS = (("db1", "horaedb-data-keeper"), ("meta1", "horaedb-shard-keeper"))
@@ -12,7 +14,7 @@ KEEPERS = (("db1", "horaedb-data-keeper"), ("meta1", "horaedb-shard-keeper"))
 
 @pytest.fixture(scope="module")
 def bulk(site):
-    site.done("site")
+    site.done("site", **backups.sftp_repository(site.machines), horaedb_backup_minutes=600)
     return Bulk(site)
 
 
@@ -34,16 +36,38 @@ def measure(site, size):
     return max(outages)
 
 
+SENT = []
+
+
+def measure_backups(site, bulk):
+    """Save three times after 500,000 new rows."""
+
+    def save():
+        lines = [site.machines.on(host).check_output("python3 /opt/horaedb-backup/backup.pyz save") for host in site.cluster.nodes]
+        return [sum(map(int, numbers)) for numbers in zip(*re.findall(r"(\d+) KiB, of which (\d+)", " ".join(lines)))]
+
+    save()
+    sizes = []
+    for _ in range(3):
+        bulk.fill(500_000)
+        sizes.append(save())
+    record("KiB in each backup, and the new ones", sizes)
+    SENT.append(sorted(new for _total, new in sizes)[1])
+
+
 def test_the_usual_size(site, bulk):
     Bulk(site, "small", tables=600, size=100).fill(60_000)
     bulk.fill(8_000_000)
     assert measure(site, "700 tables, 8 million rows") < 4
+    measure_backups(site, bulk)
 
 
 def test_ten_times_the_rows(site, bulk):
     bulk.fill(72_000_000)
     assert measure(site, "700 tables, 80 million rows") < 4
     assert not bulk.missing()
+    measure_backups(site, bulk)
+    assert SENT[1] < 1.5 * SENT[0]
 
 
 def test_ten_times_the_tables(site):

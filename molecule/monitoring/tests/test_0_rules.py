@@ -22,6 +22,7 @@ ROWS, ROWS_AGE = 'backup_timestamp_seconds{kind="rows",host="db1"}', 'backup_max
 MOVE = {'shard_moving{shard="3",host="db1",target="db2"}': "1x90"}
 CERTIFICATE = 'certificate_expiry_timestamp_seconds{host="db1"}'
 DATA_KEEPER, PROTECTED = ('%s{job="horaedb-data-keeper",instance="db1"}' % name for name in ("up", "horaedb_data_keeper_protected"))
+CRASH = 'horaedb_crash_timestamp_seconds{instance="db1",cause="%s"}'
 # Name, series with one value a minute, the minute, and the alerts as `name host`. Time begins at 0. The prefix horaedb_cluster_ is omitted.
 CASES = [
     ("silent node", SILENT, 10, ["HoraeDBNodeSilent db1"]),
@@ -55,6 +56,13 @@ CASES = [
     ("working data keeper", {DATA_KEEPER: "1x9", PROTECTED: "1x9"}, 6, []),
     ("data keeper of a silent node", {**SILENT, DATA_KEEPER: "0x9"}, 6, ["HoraeDBNodeSilent db1"]),
     ("damaged table", {'horaedb_data_keeper_missing_files{instance="db1",table="cpu"}': "2x9"}, 1, ["HoraeDBTableDamaged db1"]),
+    ("out of memory", {CRASH % "out-of-memory": "0x20"}, 1, ["HoraeDBOutOfMemory db1"]),
+    ("SIGBUS", {CRASH % "disk-full": "0x20"}, 1, ["HoraeDBKilledByFullDisk db1"]),
+    ("earlier crash", {CRASH % "out-of-memory": "0x20"}, 16, []),
+    ("failed flush", {'horaedb_data_keeper_flush_failed{instance="db1"}': "1x9"}, 1, ["HoraeDBFlushFails db1"]),
+    ("failed backup", {'backup_failed{host="db1"}': "1x9", 'backup_failed{host="db2"}': "0x9"}, 3, ["HoraeDBBackupFails db1"]),
+    ("late backup", {ROWS: "1x20", "backup_interval_seconds": "60x20"}, 13, ["HoraeDBBackupLate db1"]),
+    ("slow backup", {ROWS: "1x20", "backup_interval_seconds": "60x20"}, 11, []),
     ("full etcd", {"etcd_mvcc_db_total_size_in_bytes" + ETCD: "9x9", "etcd_server_quota_backend_bytes" + ETCD: "10x9"}, 6, ["HoraeMetaDatabaseNearQuota m1"]),
     ("slow fsync", {FSYNC % "0.5": "0x20", FSYNC % "1": "0+9x20", FSYNC % "+Inf": "0+9x20"}, 15, ["HoraeMetaSlowFsync m1"]),
     ("fast fsync", {FSYNC % "0.5": "0+9x20", FSYNC % "1": "0+9x20", FSYNC % "+Inf": "0+9x20"}, 15, []),

@@ -122,6 +122,7 @@ def test_a_table_accepts_writes_after_a_failure_of_its_storage(node):
     bulk = Bulk(Once(node), "failing", tables=1)
     bulk.fill(5000)
     sql(node.rows.address, "ALTER TABLE failing0 MODIFY SETTING write_buffer_size='32MB'", 30)
+    node.rows.flush()
     node.host.check_output("chmod a-w /var/lib/horaedb/store/0/*")
     bulk.fill(150_000)
     node.refused("status", "can't flush 1 tables, such as failing0")

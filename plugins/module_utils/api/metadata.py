@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from typing import Iterator, Optional, Tuple, Union
+from typing import Iterable, Iterator, Optional, Tuple, Union
 
 
 def leader_key(root_path: str) -> str:
@@ -21,6 +21,10 @@ def map_version_key(root_path: str) -> str:
 def maps_prefix(root_path: str, cluster_id: int) -> str:
     """Return the prefix of the shard map's versions, and of the key `latest_version`."""
     return "%s/v1/cluster/%020d/cluster_view/" % (root_path, cluster_id)
+
+
+def cluster_prefix(root_path: str, cluster_id: int) -> str:
+    return "%s/v1/cluster/%020d/" % (root_path, cluster_id)
 
 
 def cluster_key(root_path: str, cluster_id: int) -> str:
@@ -76,6 +80,18 @@ def encode_field(field_number: int, content: Union[int, bytes]) -> bytes:
     if isinstance(content, int):
         return _encode_varint(field_number << 3) + _encode_varint(content)
     return _encode_varint(field_number << 3 | 2) + _encode_varint(len(content)) + content
+
+
+def pack(numbers: Iterable[int]) -> bytes:
+    """Return the content of a repeated integer field."""
+    return b"".join(map(_encode_varint, numbers))
+
+
+def unpack(content: bytes) -> Iterator[int]:
+    offset = 0
+    while offset < len(content):
+        number, offset = varint(content, offset)
+        yield number
 
 
 def _encode_varint(number: int) -> bytes:

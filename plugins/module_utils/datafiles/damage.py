@@ -11,7 +11,7 @@ from typing import Any, Dict, List, Mapping, Sequence
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, manifest, segment
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
 
-REMEDY = "Restore the data node from a backup, or save the remaining rows and drop the tables: docs/power.md#damaged-tables."
+REMEDY = "Restore their shards with horaedb.cluster.recover, or save the remaining rows and drop the tables: docs/power.md#damaged-tables."
 # Tables in one message.
 NAMED = 20
 

@@ -53,6 +53,14 @@ def names_in(folder: str) -> List[str]:
         return []
 
 
+def inodes(folder: str) -> Dict[str, int]:
+    try:
+        with os.scandir(folder) as entries:
+            return {entry.name: entry.inode() for entry in entries}
+    except (FileNotFoundError, NotADirectoryError):
+        return {}
+
+
 def numbered(folder: str, pattern: Pattern[str] = NUMBER) -> Dict[int, str]:
     """Return number -> path of the matching entries, in ascending order."""
     matches = filter(None, map(pattern.fullmatch, names_in(folder)))

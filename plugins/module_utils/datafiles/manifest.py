@@ -41,10 +41,13 @@ class Table:
     last_change: int = 0
     is_dropped: bool = False
 
+    @property
+    def file_names(self) -> Set[str]:
+        return {"%d%s" % (number, suffix) for number in self.files for suffix in (".sst", ".sst.metadata")}
+
     def missing_files(self, store: str) -> List[str]:
         folder = "%s/%d/%d" % (store, self.schema, self.id)
-        names = {"%d%s" % (number, suffix) for number in self.files for suffix in (".sst", ".sst.metadata")}
-        return ["%s/%s" % (folder, name) for name in sorted(names.difference(layout.names_in(folder)))]
+        return ["%s/%s" % (folder, name) for name in sorted(self.file_names.difference(layout.names_in(folder)))]
 
     def apply(self, kind: int, message: Any) -> None:
         if kind == ADD_TABLE:

@@ -72,6 +72,8 @@ class Context:
     # Secrets for the move of a shard.
     login: Optional[Login] = None
     transfer_key: str = ""
+    # restic's variables as JSON, or empty without a repository.
+    restic_environment: str = ""
     # Results of completed steps, kept while the procedure waits for a task on a member's host.
     progress: Dict[str, Any] = field(default_factory=dict)
     changed: bool = False

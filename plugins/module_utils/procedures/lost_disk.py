@@ -12,6 +12,9 @@ from itertools import takewhile
 from typing import Any, Dict, List, Mapping, NoReturn
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import REQUEST_TIMEOUT
+from ansible_collections.horaedb.cluster.plugins.module_utils.backup import archives
+from ansible_collections.horaedb.cluster.plugins.module_utils.backup.recovery_plan import Request
+from ansible_collections.horaedb.cluster.plugins.module_utils.backup.shard_copy import NOTHING, is_local
 from ansible_collections.horaedb.cluster.plugins.module_utils.health import checks
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import settled
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context import Context, ProcedureFailed
@@ -28,6 +31,8 @@ SETTLE = 12
 def check_restore(context: Context, archive: str, confirmation: str = "") -> Dict[str, bool]:
     """Refuse to restore `archive` unless the node needs it and it is a complete copy of this node."""
     host, name = context.host, os.path.basename(archive)
+    if _is_resumed(context, archive):
+        return {"is_resumed": True}
     if _is_done(context, "restore %s from %s" % (host, archive)):
         return {"is_done": True}
     if not archive.startswith("/"):
@@ -39,10 +44,14 @@ def check_restore(context: Context, archive: str, confirmation: str = "") -> Dic
     with work_lock.locked(create=False):
         data_copy.refuse_mounts(context.data_dirs)
         missing = tables_missing_in_copy(context, archive, data_copy.verify(archive, context.data_dirs))
+    if not origin and is_local(context.node) and context.topology.static and confirmation != host:
+        shards = NodeTables(context.topology, host, REQUEST_TIMEOUT).shards
+        if shards and archives.find(archive, context.topology.cluster, shards, Request().before).keys().isdisjoint(shards):
+            _refuse("other_node", "%s has no shard of %s. Choose a copy of %s" % (name, host, host))
     if missing and confirmation != host:
         _refuse(
             "before_move",
-            "%s was saved before these tables were moved to %s: %s. Choose a newer copy, or see docs/backup.md. "
+            "%s was saved before these tables were moved to %s: %s. Give horaedb.cluster.recover the archives of all nodes. "
             "To delete them, add -e horaedb_lost_disk=%s -e horaedb_forget_tables=%s" % (name, host, ", ".join(missing), host, host),
         )
     return {}
@@ -51,6 +60,8 @@ def check_restore(context: Context, archive: str, confirmation: str = "") -> Dic
 def check_loss(context: Context, host_state: Mapping[str, Any], confirmation: str) -> Dict[str, bool]:
     """Refuse to delete the node's tables unless its disk is empty and the operator has confirmed the loss. host_state: the result of host_check."""
     host = context.host
+    if confirmation == host and _is_resumed(context, NOTHING):
+        return {"is_resumed": True}
     if _is_done(context, "delete the lost tables of %s" % host if confirmation == host else ""):
         return {"is_done": True}
     if not context.node.store_dir and not context.node.wal_dir:
@@ -67,9 +78,19 @@ def check_loss(context: Context, host_state: Mapping[str, Any], confirmation: st
     return {}
 
 
+def _is_resumed(context: Context, source: str) -> bool:
+    """Return True if an interrupted run has begun the same recovery of this data node."""
+    record = settled(context.topology, REQUEST_TIMEOUT, SETTLE).record
+    if record is None or record.recovery is None or record.recovery.request != Request(source=source).key:
+        return False
+    return {record.shards[shard] for shard in record.recovery.shards} == {context.node.name}
+
+
 def _is_done(context: Context, step: str) -> bool:
     """Return False for a stopped node, and True if a failed run has done `step` and returned the node to service. Refuse any other running node."""
     host, state = context.host, settled(context.topology, REQUEST_TIMEOUT, SETTLE)
+    if not state.is_running:
+        _refuse("no_cluster", "%s can't reach a quorum of members. If it has a new address, or all hosts were lost, run horaedb.cluster.recover" % host)
     if state.cluster and host in state.cluster.downtimes and any(node.reachable for node in state.nodes if node.host == host):
         _refuse(
             "in_downtime",

@@ -197,11 +197,11 @@ def remove_files(context: Context, files: ShardFiles, was_here: bool = False) ->
         files.write_note(INCOMING)  # for the next run, if this one is killed after the deletion
     files.remove()
     if was_here or files.note.get("state") in (INCOMING, ARRIVED):
-        files.write_note(LEFT, process=_process(context))
+        files.write_note(LEFT, process=current_process(context))
 
 
 def restart_former_owner(context: Context, files: ShardFiles) -> None:
-    if files.note.get("process") == _process(context):
+    if files.note.get("process") == current_process(context):
         context.messages.append("%s is restarted, because its process has had this shard before." % context.host)
         ready = context.serves(leader_of(context).mapped_shards(context.node))
         context.horaedb.restart_unchanged(ready=ready, protection=context.shard_protection(silent_after=SILENT_AFTER))
@@ -330,7 +330,7 @@ def _operation_id(context: Context) -> str:
     return context.operation.id
 
 
-def _process(context: Context) -> str:
+def current_process(context: Context) -> str:
     """Return systemd's ID of HoraeDB's current start."""
     result = context.machine.run(["systemctl", "show", "--property=InvocationID", "--value", "horaedb"])
     if result.rc:

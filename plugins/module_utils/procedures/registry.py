@@ -23,9 +23,12 @@ def procedure(name: str) -> Callable[..., Any]:
 
 def _other_procedures() -> List[Callable[..., Any]]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures import (
+        backups,
         examine_former,
         move_shard,
+        plan_recovery,
         rebalance,
+        recover,
         restore_moves,
         take_over,
     )
@@ -64,6 +67,9 @@ def _other_procedures() -> List[Callable[..., Any]]:
         *(move_shard.begin_move, move_shard.offer_shard, move_shard.copy_shard, move_shard.switch_shard, move_shard.end_move),
         *(restore_moves.read_move_notes, restore_moves.locate_moved_shards, restore_moves.follow_moves, restore_moves.release_moved_shards),
         *(restore_moves.adjust_replaced_disk, rebalance.record_node_count),
+        *(backups.find_restic, backups.open_repository, backups.schedule_backups, backups.run_backup, backups.unschedule_backups, backups.fetch_metadata),
+        *(plan_recovery.read_disk, plan_recovery.plan_recovery, recover.fetch_shards, recover.begin_recovery, recover.install_shards),
+        *(recover.start_recovered_node, recover.end_recovery, recover.query_recovered_tables),
         *(examine_former.resume_former, examine_former.examine_former, examine_former.record_former),
         *(take_over.check_takeover, take_over.check_directories, take_over.take_over_member, take_over.take_over_data_node),
     ]

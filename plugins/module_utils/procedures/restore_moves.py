@@ -17,8 +17,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.context
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.move_shard import leader_of, remove_files
 from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.restart_data_node import SILENT_AFTER
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance import files
-from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.files import ARRIVED, INCOMING, Notes, ShardFiles
-from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import MoveFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.files import ARRIVED, INCOMING, LEFT, Notes, ShardFiles
+from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import MoveFailed, parse_moves
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment
 from ansible_collections.horaedb.cluster.plugins.module_utils.recovery import data_copy
@@ -28,15 +28,15 @@ def read_move_notes(context: Context) -> Dict[str, Notes]:
     return {"notes": files.read_notes(context.node)}
 
 
-def locate_moved_shards(context: Context, notes: Mapping[str, Notes]) -> Dict[str, Dict[str, str]]:
-    """Return the host of each moved shard, or refuse. notes: by host."""
-    places = {}
-    for shard in sorted({shard for host_notes in notes.values() for shard in host_notes}):
+def locate_moved_shards(context: Context, notes: Mapping[str, Notes], named: str = "") -> Dict[str, Dict[str, str]]:
+    """Return the host of each moved shard, or refuse. notes: by host. named: the owners according to the operator."""
+    places = {str(shard): host for shard, host in parse_moves(named, range(context.topology.shard_total), list(notes)).items()}
+    for shard in sorted({shard for host_notes in notes.values() for shard in host_notes} - set(places)):
         states = {host: host_notes[shard]["state"] for host, host_notes in notes.items() if shard in host_notes}
         owners = [host for host, state in states.items() if state == ARRIVED]
         if len(owners) != 1 or INCOMING in states.values():
             raise MoveFailed(
-                "The owner of the moved shard %s is unknown: %s has %s. Include all data nodes in this run, or correct these files as docs/backup.md describes."
+                "The owner of the moved shard %s is unknown: %s has %s. Include all data nodes in this run, or name it in horaedb_shard_moves (docs/backup.md)."
                 % (shard, files.NOTES, ", ".join("'%s' on %s" % (state, host) for host, state in states.items()))
             )
         places[shard] = owners[0]
@@ -60,6 +60,10 @@ def follow_moves(context: Context, places: Mapping[str, str]) -> None:
 
 def release_moved_shards(context: Context, places: Mapping[str, str]) -> None:
     """Restart this data node if the restored metadata made it open a shard that has left. It holds the shard's lock until then."""
+    for shard, note in files.read_notes(context.node).items():
+        state = ARRIVED if places[shard] == context.host else LEFT
+        if note["state"] != state and context.may_change():
+            ShardFiles(context.node, int(shard), ()).write_note(state)
     if any(places.get(str(shard), context.host) != context.host for shard in HoraeDB(context.node.http, Client()).shards()):
         context.horaedb.restart_unchanged(protection=context.shard_protection(silent_after=SILENT_AFTER))
 

@@ -144,6 +144,14 @@ class ShardFiles:
             for folder in part.folders:  # the data keeper may be deleting them too
                 shutil.rmtree(os.path.join(self._roots[part.root], KEPT, folder), ignore_errors=True)
 
+    def move_aside(self, folders: Iterable[str], name: str) -> None:
+        """Move some of the shard's folders into the folder `name` of their data directory."""
+        for folder in filter(os.path.isdir, folders):
+            directory = self._node.wal_dir if folder in self.logs else self._node.store_dir
+            place = os.path.join(directory, name, os.path.relpath(folder, directory))
+            os.makedirs(os.path.dirname(place), exist_ok=True)
+            shutil.move(folder, place)
+
     def unblock(self) -> None:
         for log in filter(os.path.isfile, self.logs):
             os.unlink(log)

@@ -10,6 +10,7 @@ import contextlib
 import time
 from typing import Callable, Dict, List, Mapping, Optional, Sequence, Tuple, TypeVar
 
+from ansible_collections.horaedb.cluster.plugins.module_utils.api import metadata
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry, HoraeMeta, TableEntry
@@ -82,6 +83,24 @@ class Leader:
                 raise _Pending("it is still locked")
 
         self._until("close shard %d on %s" % (shard, node.host), step, [node.host])
+
+    def unmap(self, shards: Sequence[int]) -> None:
+        def step() -> None:
+            mapped = [shard for shard in shards if shard in self._view]
+            if mapped:
+                self._api().unmap(self._topology.cluster, mapped)
+                raise _Pending("they are still mapped")
+
+        self._until("unmap the shards", step)
+
+    def reload(self) -> None:
+        """Wait until a new leader has loaded the records."""
+
+        def read_key() -> object:
+            return self._etcd().get(metadata.leader_key(self._topology.root_path))
+
+        former = self._until("read the leader", read_key)
+        self._until("elect a leader", lambda: self._reload() if read_key() in (former, None) else None)
 
     def assign(self, places: Mapping[int, str]) -> None:
         """Map shards to the data nodes with these names."""

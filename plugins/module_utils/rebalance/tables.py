@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from functools import partial
 from typing import Iterable, List, Optional
 
@@ -16,9 +15,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import Ca
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import MoveFailed
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.catalog import PART
 
-# A part of a partitioned table is a table of its own.
-PART = re.compile(r"__(.+)_[0-9]+")
 # A data node keeps the route to a part until a change through it fails; a failed SELECT doesn't count. This change reaches all parts and has no
 # effect, because HoraeDB ignores unknown settings. It drops an old route at once, but only answers after 25 s.
 REFRESH = "ALTER TABLE `%s` MODIFY SETTING refresh_routes='true'"

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import asdict, dataclass, field, replace
-from typing import Callable, Collection, Mapping, Optional, Tuple
+from typing import Callable, Collection, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import Etcd, Patience, through_any
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
@@ -35,6 +35,15 @@ class ShardMove:
 
 
 @dataclass(frozen=True)
+class Recovery:
+    """A restore of shards until its final test. request: identifies the operator's inputs. is_placed: files and tables are complete."""
+
+    request: str
+    shards: Sequence[int]
+    is_placed: bool = False
+
+
+@dataclass(frozen=True)
 class Assignment:
     """The shards of a verified cluster. Without a time stamp, so that the record of an unchanged cluster doesn't change.
 
@@ -52,6 +61,12 @@ class Assignment:
     to_restart: Tuple[str, ...] = ()
     moving: Optional[ShardMove] = None
     moved: Tuple[int, ...] = ()
+    recovery: Optional[Recovery] = None
+
+    @property
+    def incomplete_shards(self) -> Sequence[int]:
+        """The shards whose files are being replaced. They must not be opened or saved."""
+        return self.recovery.shards if self.recovery and not self.recovery.is_placed else ()
 
     def with_move(self, move: ShardMove) -> Assignment:
         """Return the record with this move, unless it has another move or another source."""
@@ -91,6 +106,7 @@ class Assignment:
                 **({"renamed": dict(self.renamed)} if self.renamed else {}),
                 **({"to_restart": list(self.to_restart)} if self.to_restart else {}),
                 **({"moving": asdict(self.moving)} if self.moving else {}),
+                **({"recovery": asdict(self.recovery)} if self.recovery else {}),
                 **({"moved": list(self.moved)} if self.moved else {}),
             },
             indent=indent,
@@ -111,6 +127,7 @@ class Assignment:
                     renamed={str(name): str(former) for name, former in data.get("renamed", {}).items()},
                     to_restart=tuple(str(node) for node in data.get("to_restart", ())),
                     moving=ShardMove(**data["moving"]) if "moving" in data else None,
+                    recovery=Recovery(**data["recovery"]) if "recovery" in data else None,
                     moved=tuple(int(shard) for shard in data.get("moved", ())),
                 )
         except (AttributeError, KeyError, TypeError, ValueError) as error:

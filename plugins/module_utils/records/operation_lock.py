@@ -36,7 +36,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import RE
 from ansible_collections.horaedb.cluster.plugins.module_utils.common import file_lock
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal, snapshots
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import data_backups, journal, snapshots
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal import Daemons, Journal, JournalEntry, Operation
 
 # Seconds between two steps of a playbook. The longest is the first installation of packages. A reboot requests more time itself.
@@ -285,6 +285,7 @@ def status(topology: Topology, timeout: float, last: int, silent: Iterable[str] 
         holder = EtcdLock(topology, timeout, patience).holder()
         snapshot = snapshots.last(topology, timeout, patience)
         return {
+            "backups": through_any(topology, timeout, lambda etcd: data_backups.read_state(etcd, topology.cluster), patience),
             "snapshot": asdict(snapshot) if snapshot else None,
             "operation": holder.to_dict() if holder else None,
             "journal": [json.loads(entry.to_json()) for entry in Journal(topology, timeout, patience).entries()[-last:]],

@@ -4,8 +4,8 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """Save a data node's directories in an archive with a digest beside it, and restore them.
 
-With local storage, a node's disk has the only copy of its rows. HoraeDB must be stopped for a restore. For a copy it is stopped only while hold()
-links or copies the files; save() writes the archive while HoraeDB runs again.
+With local storage, a node's disk has the only copy of its rows. HoraeDB must be stopped for a restore. hold_running() copies a local WAL without a
+stop; with other types, HoraeDB is stopped during hold(). save() writes the archive while HoraeDB runs.
 """
 
 # The procedures run without an AnsibleModule, so they can't use run_command.
@@ -20,12 +20,12 @@ import pwd
 import shutil
 import subprocess
 import tempfile
-from typing import IO, Dict, Iterator, List, Optional, Sequence, Tuple
+from typing import IO, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import ownership
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import live_copy, ownership
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT, Folders
 from ansible_collections.horaedb.cluster.plugins.module_utils.errors import Failure
 
 DIGEST = ".sha256"
@@ -60,6 +60,16 @@ def refuse(paths: Sequence[str], folder: str, same_disk: bool = True) -> None:
             raise CopyRefused("%s doesn't exist. Mount its disk, or correct the directory in the inventory" % path)
         for link in _links(path):
             raise CopyRefused("%s is a link, so its target would be missing after a restore. Mount the target directory there instead (mount --bind)" % link)
+    existing_dir = refuse_place(paths, folder, same_disk)
+    needed, free = sum(_size(path) for path in paths), shutil.disk_usage(existing_dir).free
+    if free < needed:
+        raise CopyRefused(
+            "%s has %d MiB free, but the data may need %d MiB. Free some space there, or choose another directory" % (folder, free >> 20, needed >> 20)
+        )
+
+
+def refuse_place(paths: Sequence[str], folder: str, same_disk: bool) -> str:
+    """Refuse a folder that would be lost with the data. Return it, or its nearest existing parent."""
     if any(_is_below(folder, path) for path in paths):
         raise CopyRefused("%s is inside the directory to copy. Choose a directory on another disk or a network share" % folder)
     existing_dir = folder
@@ -71,11 +81,27 @@ def refuse(paths: Sequence[str], folder: str, same_disk: bool = True) -> None:
             "%s is on the system disk or the data disk. Mount another disk or a network share there. To use this disk anyway, for example to move the "
             "copy away afterwards, add -e horaedb_data_backup_same_disk=true" % folder
         )
-    needed, free = sum(_size(path) for path in paths), shutil.disk_usage(existing_dir).free
-    if free < needed:
-        raise CopyRefused(
-            "%s has %d MiB free, but the data may need %d MiB. Free some space there, or choose another directory" % (folder, free >> 20, needed >> 20)
-        )
+    return existing_dir
+
+
+def hold_running(paths: Sequence[str], source: Folders, shards: Mapping[int, Mapping[int, int]]) -> None:
+    """Like hold(), for a running data node with a local WAL. shards: their table ids and schema ids."""
+    paths, roots = _outermost(paths), [root for root in (source.wal, source.manifest, source.store) if root]
+
+    def held(path: str) -> str:
+        outer = next(outer for outer in paths if _is_below(path, outer))
+        return os.path.normpath(os.path.join(outer, HELD + outer, os.path.relpath(os.path.realpath(path), os.path.realpath(outer))))
+
+    def skipped(folder: str, names: List[str]) -> List[str]:
+        return [name for name in names if name in (*OWN, "sst_cache") or name.startswith(REPLACED) or os.path.join(folder, name) in roots]
+
+    release(paths)
+    for path in paths:
+        shutil.copytree(path, held(path), ignore=skipped)
+    for root in roots:
+        os.makedirs(held(root), exist_ok=True)
+    for shard, schemas in shards.items():
+        live_copy.copy_shard(source, Folders(held(source.wal), held(source.manifest), source.store and held(source.store)), shard, schemas)
 
 
 def hold(paths: Sequence[str]) -> bool:

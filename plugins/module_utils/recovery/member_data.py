@@ -123,7 +123,8 @@ def stage(data_dir: str, source: str, nodes: Sequence[str], member: RestoredMemb
     unknown = [name for name in nodes if not _contains_any(source, [name])]
     if unknown and len(unknown) == len(nodes):
         raise UnfitSource(
-            "%s contains none of the data nodes %s: it belongs to another cluster, or is older than the first data node. Choose another source"
+            "%s contains none of the data nodes %s: it belongs to another cluster, or is older than the first data node. Choose another source. "
+            "For hosts with new addresses, run horaedb.cluster.recover"
             % (source, ", ".join(nodes))
         )
     if unknown and static:

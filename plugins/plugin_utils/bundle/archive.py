@@ -51,6 +51,7 @@ every host    | python3              | python3            | Ansible's modules, 3
 every host    | openssh-server, sudo | openssh-server, sudo | being reached
 every host    | logrotate            | logrotate          | the daemons' logs
 data nodes    | liblzma5, zlib1g     | xz-libs, zlib      | horaedb-server is linked against them
+data nodes    | restic               | restic (EPEL)      | horaedb_backup_repository, 0.14 or newer
 members       | etcd-client          | etcd               | restore.yml and schedule_backups.yml
 # The playbooks install these packages if they need them. The names are Debian's.
 %(installed)s

@@ -77,6 +77,7 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
         findings = [finding for finding in findings if finding.rule not in (live_rules.members_lost.id, live_rules.hosts_left_out.id)]
         findings += run_rules.restore(topology, observed, this_run.hosts)
     returned["empty_nodes"] = [host for finding in findings if finding.rule == disk_rules.node_empty.id for host in finding.hosts]
+    returned["held_nodes"] = [*returned["empty_nodes"], *(observed.silent_nodes if args["recover"] and observed.record else ())]
     # These operations start no daemon, or they are the remedy.
     excused = topology.hosts if args["only_stops"] or args["restore"] or args["replaced"] else args["downtimes"]
     findings = [finding for finding in findings if finding.rule not in (disk_rules.node_empty.id, disk_rules.member_disk.id) or finding.hosts[0] not in excused]
@@ -88,6 +89,10 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
             findings += run_rules.partial_join(topology, [node.host for node in live_rules.added_nodes(topology, observed)], this_run.hosts)
         # A repair or a restore completes the interrupted restore.
         findings += run_rules.restored(states) if not (args["repair"] or args["restore"]) else []
+    if args["recover"] or args["only_stops"] or args["replaced"]:
+        findings = [finding for finding in findings if finding.rule != live_rules.unfinished_recovery.id]
+    if args["recover"] and not args["downtimes"] and observed.record:
+        findings = [finding for finding in findings if not _is_case_for_recovery(finding, topology, observed, states, returned["empty_nodes"])]
     if args["storage"]:
         storage = storage_rules.StorageFacts(topology, observed, states, args["storage"], this_run.taken)
         findings += storage_rules.reported(storage) + model_rules.findings(registry.STORAGE, storage)
@@ -104,6 +109,15 @@ def check_cluster(topology: Topology, observed: Observation, states: Mapping[str
     if args["deploy"]:
         unseen += [finding for finding in live_rules.outdated_findings(findings, observed) if not set(finding.hosts) & set(args["seen_again"])]
     return Verdict([finding for finding in findings if finding not in unseen], unseen, returned)
+
+
+def _is_case_for_recovery(finding: Finding, topology: Topology, observed: Observation, states: Mapping[str, HostState], empty: Sequence[str]) -> bool:
+    new_nodes = live_rules.added_nodes(topology, observed)
+    if finding.rule == running_rules.foreign_directory.id:  # the disk of a dead host has its numeric owners
+        return any(node.host in finding.hosts and states[node.host].node_holds and not states[node.host].missing_folders for node in new_nodes)
+    if finding.rule == live_rules.downtime.id:
+        return all(host in empty or topology.node(host) in (None, *new_nodes) for host in finding.hosts)
+    return finding.rule in (live_rules.nodes_added.id, live_rules.nodes_removed.id, disk_rules.node_empty.id, run_rules.partial_join.id)
 
 
 def facts(topology: Topology, observed: Observation, run_hosts: Sequence[str]) -> dict[str, Any]:

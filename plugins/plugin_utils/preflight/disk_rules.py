@@ -11,7 +11,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding impo
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.running_rules import States, runs_with
 
-NODE_REMEDY = "Mount its disk. If the disk is lost, run horaedb.cluster.restore_data, or without a backup horaedb.cluster.replace_disk, with --limit %s."
+NODE_REMEDY = "Mount its disk. If the disk is lost, run horaedb.cluster.recover, or without a backup horaedb.cluster.replace_disk --limit %s."
 
 
 @rule("data.node-empty")

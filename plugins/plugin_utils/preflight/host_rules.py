@@ -22,7 +22,8 @@ def unreachable(host: str, error: str) -> Faults:
         (host,),
         "%s." % error.strip().rstrip("."),
         "Check that it is up, its ansible_host, ansible_user and key, and log in by hand. In an existing cluster, exclude a member that is down with "
-        "--limit '!%s'. Data nodes must be up, and a first deployment needs every host."
+        "--limit '!%s'. Data nodes must be up, and a first deployment needs every host. "
+        "For a lost data node, see horaedb.cluster.recover in docs/backup.md."
         % host,
     )
 

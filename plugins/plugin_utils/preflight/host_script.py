@@ -127,6 +127,7 @@ access=''
 [ ! -e /sys/fs/selinux/enforce ] || access="$access selinux"
 [ ! -e /opt/horaedb-https ] || access="$access https"
 [ ! -e /opt/horaedb-node-exporter ] || access="$access exporter"
+[ ! -e /opt/horaedb-backup ] || access="$access backup"
 if [ -d %(FOLDER)s ]; then
   access="$access rules"
   ! %(NFT)s list table %(TABLE)s >/dev/null 2>&1 || access="$access table"

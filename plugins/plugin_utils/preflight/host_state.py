@@ -31,7 +31,7 @@ class HostState:
     `runs`: daemon that is running, or is stopped and has data -> key of its file -> value at its start, including its user, install_dir and log_dir.
     The keeper and the proxy only have their directories and a list of addresses: `nodes` and `asks`.
     `packages`: missing package that can't be installed -> reason.
-    `access`: `ufw`, `firewalld` and `selinux` if they are active; `https` and `exporter` if these services are installed; `rules` if the collection has
+    `access`: `ufw`, `firewalld` and `selinux` if they are active; `https`, `exporter` and `backup` if they are installed; `rules` if the collection has
     written firewall rules, `table` if its table is loaded, and `admitted` if the host still has the addresses in those rules.
     """
 

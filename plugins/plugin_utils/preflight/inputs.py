@@ -28,6 +28,25 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_tls_certificate": {"type": "str", "description": "The data node's certificate for HTTPS, followed by its intermediate certificates, as PEM."},
     "horaedb_tls_key": {"type": "str", "no_log": True, "description": "The private key of the certificate, as PEM."},
     "horaedb_tls_port": {"type": "int", "description": "The port for HTTPS, 5443 by default."},
+    "horaedb_backup_repository": {
+        "type": "str",
+        "no_log": True,
+        "description": "restic's repository for the [backups](backup.md): a directory on all data nodes, `sftp:...` or `s3:...`. Empty: remove the timers.",
+    },
+    "horaedb_backup_password": {"type": "str", "no_log": True, "description": "The password of the repository. Without it, no backup can be restored."},
+    "horaedb_backup_environment": {"type": "dict", "no_log": True, "description": "Further variables for restic, such as `AWS_SECRET_ACCESS_KEY`."},
+    "horaedb_backup_minutes": {"type": "int", "description": "Minutes between two backups, 5 by default."},
+    "horaedb_backup_keep": {
+        "type": "dict",
+        "options": {rule: {"type": "int"} for rule in ("last", "hourly", "daily", "weekly", "monthly", "yearly")},
+        "description": "The backups of each shard to keep, by default `{last: 60, hourly: 48, daily: 30}`. Also `weekly`, `monthly` and `yearly`.",
+    },
+    "horaedb_backup_restic": {"type": "path", "description": "The absolute path of restic on the controller, instead of the distribution's package."},
+    "horaedb_backup_take_repository": {"type": "str", "description": "Takes over the repository of the cluster with this id, which a refusal has shown."},
+    "horaedb_recover_shards": {"type": "str", "description": "recover.yml: `all`, or numbers with commas. By default the shards of lost data nodes."},
+    "horaedb_recover_time": {"type": "str", "description": "recover.yml: use the last copies before this time, such as `2026-01-31T14:05Z`."},
+    "horaedb_recover_from": {"type": "str", "description": "recover.yml: `backup` (the default), `disk`, `nothing`, or the data nodes' folder of archives."},
+    "horaedb_recover_accept_loss": {"type": "str", "description": "recover.yml: the name of the cluster, as consent to the listed losses."},
     "horaedb_monitoring_group": {
         "type": "str",
         "description": "The hosts that get [Prometheus and Alertmanager](monitoring.md#setting-it-up), `monitoring` by default. Empty: none.",
@@ -63,7 +82,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaedb_repair": {"type": "bool", "description": "False: only repair.yml and takeover.yml restore forgotten shards. See also shard_keeper_repair."},
     "horaedb_repair_from_evidence": {"type": "bool", "description": "repair.yml, takeover.yml: accept the assignment that follows from the disks."},
     "horaedb_assignment_file": {"type": "path", "description": "repair.yml, takeover.yml: JSON file with the host of each shard, if there is no record."},
-    "horaedb_shard_moves": {"type": "str", "description": "rebalance.yml and remove_node.yml: shards with their new data nodes, such as `3:db4,5:db1`."},
+    "horaedb_shard_moves": {"type": "str", "description": "rebalance, remove_node, recover, restore: shards with their data nodes, such as `3:db4,5:db1`."},
     "horaedb_transfer_limit": {"type": "int", "description": "rebalance.yml and remove_node.yml: MiB per second for the copy, 50 by default."},
     "horaedb_transfer_port": {"type": "int", "description": "The port on which a data node offers a shard's files during its move, 8873 by default."},
     "horaemeta_replace": {
@@ -74,7 +93,8 @@ INPUTS: dict[str, dict[str, Any]] = {
     "horaemeta_restore_from": {
         "type": "str",
         "description": "restore.yml: `newest`, for the source with the most changes; a member's inventory name, for its own database; `HOST:PATH`, for a "
-        "snapshot on a member; or the path of one on the controller. Without it the playbook lists the available sources.",
+        "snapshot on a member; or the path of one on the controller; `backup`, for restic's last one. Without it the playbook lists the sources. "
+        "recover.yml: the snapshot on the controller that belongs to the archives.",
     },
     "horaemeta_etcdctl": {
         "type": "str",
@@ -107,7 +127,7 @@ INPUTS: dict[str, dict[str, Any]] = {
     },
     "horaedb_data_backup_same_disk": {
         "type": "bool",
-        "description": "backup_data.yml: allow the copy on the system disk or the data disk.",
+        "description": "Allow archives or a new horaedb_backup_repository on the system disk or the data disk.",
     },
     "horaedb_data_restore_from": {"type": "path", "description": "restore_data.yml: path of a copy on the data node."},
     "horaedb_forget_tables": {

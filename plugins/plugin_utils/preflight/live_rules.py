@@ -131,7 +131,8 @@ def nodes_added(topology: Topology, observed: Observation, _states: States) -> F
         yield (
             tuple(node.host for node in added),
             "%s can't join this static cluster (%s) %s." % (", ".join(node.name for node in added), ", ".join(static_nodes), reason),
-            "If it is an existing node, restore its address and port. Otherwise run horaedb.cluster.site with the former group horaedb, and then add it.",
+            "If it replaces a lost node, run horaedb.cluster.recover. If it is an existing node, restore its address and port. "
+            "Otherwise run horaedb.cluster.site with the former group horaedb, and then add it.",
         )
 
 
@@ -139,6 +140,14 @@ def nodes_added(topology: Topology, observed: Observation, _states: States) -> F
 def unfinished_move(topology: Topology, observed: Observation, _states: States) -> Faults:
     if observed.record and observed.record.moving:
         yield (), "%s is unfinished." % observed.record.moving.describe(topology), "horaedb.cluster.rebalance and remove_node finish or undo it."
+
+
+@rule("live.recovery")
+def unfinished_recovery(_topology: Topology, observed: Observation, _states: States) -> Faults:
+    """Refuse runs that would open shards with incomplete files."""
+    if observed.record and observed.record.recovery and observed.record.incomplete_shards:
+        message = "the restore of the shards %s was interrupted (%s)." % (list(observed.record.incomplete_shards), observed.record.recovery.request)
+        yield (), message, "Repeat its command, or run horaedb.cluster.recover with another source."
 
 
 @rule("live.nodes-removed")
@@ -149,7 +158,7 @@ def nodes_removed(topology: Topology, observed: Observation, _states: States) ->
             (),
             "%s: holds shards of this static cluster and is not in the inventory." % ", ".join(removed),
             "Put it back into the group horaedb; check horaedb_server_addr and horaedb_grpc_port, which make the name. To remove it, run "
-            "horaedb.cluster.remove_node first.",
+            "horaedb.cluster.remove_node first. If its host is lost, run horaedb.cluster.recover.",
         )
 
 

@@ -16,6 +16,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
     argument_specs,
     artifact_rules,
     assignment_rules,
+    backup_rules,
     connection_rules,
     disk_rules,
     hook_rules,
@@ -33,7 +34,9 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.model_rules import TOPOLOGY, rules_of
 
 HOSTS = rules_of(run_rules, host_rules, connection_rules)
-VALUES = rules_of(cluster_model, argument_specs, hook_rules, inventory_rules, artifact_rules, assignment_rules, access_rules, monitoring_rules, playbook_rules)
+VALUES = rules_of(
+    cluster_model, argument_specs, hook_rules, inventory_rules, artifact_rules, assignment_rules, access_rules, monitoring_rules, playbook_rules, backup_rules
+)
 SETTINGS = (*settings_rules.RULES.values(), *settings_rules.ENVIRONMENT_RULES.values(), *rules_of(settings_rules))
 # Arguments: the model, the running cluster, and the states of the hosts of this run.
 RUNNING = (*rules_of(live_rules, running_rules, disk_rules), placement_rules.machine_twice)

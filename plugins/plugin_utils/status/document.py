@@ -18,7 +18,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.summary import summary
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import ERROR, WARNING
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
+from ansible_collections.horaedb.cluster.plugins.module_utils.records import data_backups, journal
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtimes
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight.disk_rules import NODE_REMEDY
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import crashes
@@ -53,6 +53,8 @@ RECOVERED_SECONDS = 3600
 # After many restarts, a younger process is taken to be in a crash loop.
 CRASH_LOOP_SECONDS = 60
 OLD_SNAPSHOT_DAYS = 7
+# Seconds after two intervals, as in the alert HoraeDBBackupLate.
+LATE_BACKUP = 600
 # A snapshot's file name has the time at which saving began, and its record the time at which it ended.
 SNAPSHOT_DURATION = timedelta(minutes=5)
 
@@ -91,6 +93,10 @@ def document(
     # An interrupted repair must be completed first, even before a downtime ends.
     is_repair_interrupted = topology.static and entry is not None and entry.topology_type != "static"
     nodes = [_node(topology, observation, host_states, host, node) for host, node in overview["nodes"].items()]
+    backups = info.get("backups") or {"seconds": 0, "saved": {}, "errors": {}}
+    for node in nodes:
+        saved = backups["saved"].get(node["host"])
+        node["unsaved_minutes"] = round(max(0.0, (now - journal.time_of(saved)).total_seconds() / 60), 1) if saved else None
     file_findings = [finding for node in nodes for finding in _file_findings(topology, node, host_states.get(node["host"]))]
     overview["healthy"] &= all(finding.severity != ERROR for finding in file_findings)
     findings = [
@@ -101,6 +107,7 @@ def document(
         *_host_findings(host_states),
         *_drift_findings(drift or ()),
         *further_findings,
+        *_backup_findings(backups, nodes),
         *_snapshot_findings(info.get("snapshot"), observation.leader is not None, host_states, now),
     ]
     return {
@@ -231,6 +238,9 @@ def _move_findings(topology: Topology, observation: Observation, frozen: bool) -
     if observation.record and observation.record.moving:
         message = "%s is unfinished" % observation.record.moving.describe(topology)
         yield StatusFinding(WARNING, None, message, "Unless it is still running, repeat horaedb.cluster.rebalance or remove_node.", "moving")
+    if observation.record and observation.record.incomplete_shards:
+        message = "the restore of the shards %s is unfinished" % list(observation.record.incomplete_shards)
+        yield StatusFinding(WARNING, None, message, "Unless it is still running, repeat its command instead of a repair.", "recovery")
     if frozen:
         message = "HoraeMeta's scheduler is frozen, so the shards of a failed data node stay unavailable"
         yield StatusFinding(WARNING, None, message, "Unfreeze it with the module horaedb.cluster.shard. A change of leader also unfreezes it.", "frozen")
@@ -297,8 +307,21 @@ def _drift_findings(drift: Sequence[SiteChange]) -> Iterator[StatusFinding]:
             yield StatusFinding(WARNING, change.host, message, "horaedb.cluster.site would fail in the same way.", "drift")
 
 
+def _backup_findings(backups: Mapping[str, Any], nodes: Sequence[Mapping[str, Any]]) -> Iterator[StatusFinding]:
+    if not backups["seconds"]:
+        return
+    if error := backups["errors"].get(data_backups.UPKEEP):
+        yield StatusFinding(WARNING, None, "the retention or the check of the backups has failed", error, "backup")
+    for node in nodes:
+        if error := backups["errors"].get(node["host"]):
+            yield StatusFinding(WARNING, node["host"], "its last backup has failed", error, "backup")
+        elif 60 * (node["unsaved_minutes"] or 0) > 2 * backups["seconds"] + LATE_BACKUP:
+            message = "its last backup is %d minutes old" % node["unsaved_minutes"]
+            yield StatusFinding(WARNING, node["host"], message, "Run horaedb.cluster.backup, and check `systemctl status horaedb-backup` there.", "backup")
+
+
 def _snapshot_findings(snapshot: Optional[Mapping[str, Any]], has_leader: bool, host_states: HostStates, now: datetime) -> Iterator[StatusFinding]:
-    remedy = "Run horaedb.cluster.backup now, and horaedb.cluster.schedule_backups for regular backups. The rows need horaedb.cluster.backup_data."
+    remedy = "Run horaedb.cluster.backup now. For regular backups of rows and metadata, set horaedb_backup_repository: docs/backup.md."
     if snapshot is None and not has_leader:
         message = "without a leader, the time of the last metadata backup can't be read"
         yield StatusFinding(WARNING, None, message, _snapshot_places(host_states), "snapshot")

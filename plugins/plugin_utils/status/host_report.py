@@ -26,7 +26,7 @@ def command(folders: Iterable[str], since: str) -> str:
     """Return the script. folders: log directories of the daemons. since: in the format of journalctl; the default is two hours ago."""
     return _SCRIPT % {
         "units": " ".join(UNITS),
-        "of_units": " ".join("--unit=%s" % unit for unit in UNITS),
+        "of_units": " ".join("--unit=%s" % unit for unit in (*UNITS, "horaedb-backup", "horaedb-backup-upkeep")),
         "since": shlex.quote(since or "2 hours ago"),
         "lines": LINES,
         "folders": shlex.join(folders),

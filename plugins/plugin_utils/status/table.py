@@ -47,6 +47,9 @@ def lines(document: Mapping[str, Any], now: datetime) -> list[str]:
     if document["snapshot"] and not any(finding["kind"] == "snapshot" for finding in document["findings"]):
         snapshot = TakenSnapshot(**document["snapshot"])
         text.append("last snapshot of the metadata: %s ago, on %s" % (snapshot.age(now), snapshot.host))
+    unsaved = {node["host"]: node.get("unsaved_minutes") for node in document["nodes"]}
+    if any(minutes is not None for minutes in unsaved.values()):
+        text.append("rows without a backup: " + ", ".join("%s %s" % (host, "all" if age is None else "%g min" % age) for host, age in unsaved.items()))
     text += monitoring_lines(document["monitoring"]) if document.get("monitoring") else []
     # Without a leader, a data node can't look up the table.
     if document["endpoint"] and document["leader"]:

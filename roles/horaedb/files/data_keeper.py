@@ -5,7 +5,7 @@
 
 keep      runs beside HoraeDB: syncs its logs (log_sync.py), keeps its deleted files (kept_files.py) and flushes it (wal_limit.py)
 recover   runs before HoraeDB's start, after an unclean end (recovery.py)
-excerpt   runs after a flush: selects the log records that are still needed (datafiles/shortening.py)
+excerpt   runs after a flush: selects the log records that are still needed (shortening.py)
 shorten   runs before HoraeDB's start, after a clean end: removes the other records
 check     prints the damaged tables as JSON
 
@@ -25,7 +25,8 @@ from collections import deque
 from pathlib import Path
 from typing import Callable, NoReturn
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage, layout, protection, shortening
+import shortening
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage, layout, protection
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import UnknownFormat
 from kept_files import Deletions, Linker, Releaser

@@ -12,7 +12,7 @@ import contextlib
 import os
 import time
 from collections import deque
-from typing import Deque, Dict, List, Optional, Set, Tuple
+from typing import Deque, List, Optional, Set, Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import kept, layout
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders, kept_path
@@ -65,7 +65,7 @@ class Linker:
             self._deletions.append((self._root, folder))
         except OSError as error:
             self._note(error)
-        for name in {name for name, _inode in _inodes(folder).items() ^ _inodes(kept_path(self._root, folder)).items()}:
+        for name in {name for name, _inode in layout.inodes(folder).items() ^ layout.inodes(kept_path(self._root, folder)).items()}:
             self._update(folder, name)
 
     def _update(self, folder: str, name: str) -> None:
@@ -115,14 +115,6 @@ class Releaser:
                 elif not os.path.isdir(path) and not os.listdir(link):
                     os.rmdir(link)
             self._due.remove((root, path))
-
-
-def _inodes(folder: str) -> Dict[str, int]:
-    try:
-        with os.scandir(folder) as entries:
-            return {entry.name: entry.inode() for entry in entries}
-    except GONE:
-        return {}
 
 
 def _link(path: str, link: str) -> None:

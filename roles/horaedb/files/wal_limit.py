@@ -14,9 +14,10 @@ import subprocess
 import time
 from typing import Dict, Sequence
 
+import shortening
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import HoraeDB
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, shortening
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Place
 

@@ -31,8 +31,8 @@
 - name: Apply HoraeDB's desired state
   horaedb.cluster.daemon:
     name: horaedb
-    # A restore of the members must not start a data node that has lost its disk too.
-    state: "{{ 'staged' if __horaedb_state == 'started' and inventory_hostname in preflight_result.empty_nodes | default([]) else __horaedb_state }}"
+    # A restore must not start a data node before it has its files.
+    state: "{{ 'staged' if __horaedb_state == 'started' and inventory_hostname in preflight_result.held_nodes | default([]) else __horaedb_state }}"
     downgrade: "{{ lookup('horaedb.cluster.input', 'horaedb_cluster_allow_downgrade') | default(false, true) | bool }}"
     root: "{{ horaedb_install_dir | normpath }}"
     user: "{{ horaedb_user }}"

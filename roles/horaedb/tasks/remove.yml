@@ -1,5 +1,9 @@
 ---
 # Data, logs and accounts are removed only with horaedb_cluster_destroy_data.
+- name: Remove the backup timers
+  horaedb.cluster.procedure: {name: unschedule_backups}
+  when: "'backup' in preflight_host.state.access | default([]) or horaedb_backup_repository is defined"
+
 - name: Remove HoraeDB
   ansible.builtin.import_tasks: converge.yml
   vars:

@@ -13,8 +13,8 @@
   horaedb.cluster.procedure:
     name: return_data_node
     options:
-      data_changed: "{{ maintenance_data | default('') in ['restore', 'forget'] or horaedb_downtime | default('') == 'end' }}"
-      disk_lost: "{{ maintenance_data | default('') in ['restore', 'forget'] }}"
+      data_changed: "{{ __horaedb_stop_options.disk_lost | default(false) or horaedb_downtime | default('') == 'end' }}"
+      disk_lost: "{{ __horaedb_stop_options.disk_lost | default(false) }}"
       renamed: "{{ inventory_hostname in groups['horaedb_to_move'] | default([]) }}"
       forget_tables: "{{ inventory_hostname in horaedb_forget_tables | default('') | split(',') }}"
   register: horaedb_result

@@ -1,4 +1,20 @@
 ---
+- name: Fetch the metadata from restic's repository
+  when: horaemeta_restore_from | default('') == 'backup' and 'backup' not in ansible_play_hosts_all
+  run_once: true
+  block:
+    - name: Install restic
+      ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: restic}
+    - name: Fetch the last snapshot
+      horaedb.cluster.procedure:
+        name: fetch_metadata
+        options: {folder: "{{ horaemeta_snapshot_dir | normpath }}"}
+        restic_environment: "{{ lookup('horaedb.cluster.run', 'restic_environment') }}"
+      register: __horaemeta_fetched
+    - name: End check mode without the snapshot
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
 - name: Find sources for the restore
   horaedb.cluster.meta_restore:
     state: listed
@@ -10,7 +26,9 @@
 
 - name: Choose the source
   ansible.builtin.set_fact:
-    __horaemeta_source: "{{ ansible_play_hosts_all | horaedb.cluster.metadata_source(hostvars, '__horaemeta_source', horaemeta_restore_from | default(none)) }}"
+    __horaemeta_source: "{{ ansible_play_hosts_all | horaedb.cluster.metadata_source(hostvars, '__horaemeta_source', source) }}"
+  vars:
+    source: "{{ inventory_hostname ~ ':' ~ __horaemeta_fetched.path if __horaemeta_fetched.path is defined else horaemeta_restore_from | default(none) }}"
   run_once: true
 
 - name: Require a source for the restore

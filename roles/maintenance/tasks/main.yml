@@ -1,19 +1,9 @@
 ---
 # The data node stops before the member and starts after it. A cluster's only member keeps running until the work itself stops it, because it has the lock.
-- name: Check that the data can be copied
-  horaedb.cluster.data_copy:
-    state: held
-    paths: "{{ lookup('horaedb.cluster.run', 'data_dirs') }}"
-    archive: "{{ lookup('horaedb.cluster.run', 'archive') }}"
-    same_disk: "{{ horaedb_data_backup_same_disk | default(false) | bool }}"
-  check_mode: true
-  changed_when: false
-  when: __maintenance_has.node and maintenance_data == 'save'
-
-# The first check was before the lock, and the disk may have returned since.
-- name: Check the lost disk again
-  ansible.builtin.include_tasks: validate_lost_disk.yml
-  when: maintenance_data == 'forget'
+- name: Work on the data node's disk
+  ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: whole_disk}
+  vars: {__backup_work: "{{ maintenance_data }}"}
+  when: inventory_hostname in groups['horaedb'] and maintenance_data is truthy
 
 - name: Stop this data node
   ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: take_data_node_out}
@@ -51,18 +41,6 @@
     - name: Start the member again
       ansible.builtin.include_role: {name: horaedb.cluster.horaemeta, tasks_from: return_member}
       when: __maintenance_has.member
-
-- name: Save the data
-  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: save_data}
-  when: __maintenance_has.node and maintenance_data == 'save'
-
-- name: Restore the data
-  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: restore_data}
-  when: __maintenance_has.node and maintenance_data == 'restore'
-
-- name: Forget the lost tables
-  ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: forget_data}
-  when: __maintenance_has.node and maintenance_data == 'forget'
 
 - name: Start this data node
   ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: return_data_node}

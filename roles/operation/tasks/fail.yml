@@ -12,17 +12,6 @@
       # A playbook that only uses the roles has no lock and no journal entry.
       when: preflight_result.operation | default(none) is not none
 
-    # After a failed backup, the kept data would take more space every day. Unreachable data nodes delete it with the next backup.
-    - name: Delete the kept data of earlier backups
-      horaedb.cluster.data_copy:
-        state: released
-        paths: "{{ hostvars[item].horaedb_data_copy.held }}"
-      delegate_to: "{{ item }}"
-      loop: "{{ ansible_play_hosts_all | select('in', groups['horaedb']) if maintenance_data | default('') == 'save' else [] }}"
-      when: (hostvars[item].horaedb_data_copy | default({})).held | default([]) | length > 0
-      failed_when: false  # The operator needs the backup's error.
-      ignore_unreachable: true
-
     # For notifications. An error in these tasks must not hide the original failure.
     - name: Run the operator's tasks for a failure
       when: (horaedb_cluster_hooks | default({})).failure is defined

@@ -22,3 +22,6 @@ preflight_replaced: []
 
 # The run moves data to other directories or users, so these changes are allowed.
 preflight_moved: []
+
+# The run restores shards: it accepts lost data nodes and an unfinished recovery.
+preflight_recover: false

@@ -55,3 +55,7 @@ argument_specs:
         elements: str
         default: []
         description: The run moves data to other directories or users, so preflight allows these changes.
+      preflight_recover:
+        type: bool
+        default: false
+        description: The run restores shards, so preflight accepts lost data nodes and an unfinished recovery.

@@ -25,6 +25,11 @@
   changed_when: false
   when: preflight_result.monitored | length > 0
 
+- name: Select the hosts for the backups
+  ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_backed_up}
+  loop: "{{ preflight_result.backed_up }}"
+  changed_when: false
+
 # horaedb_repair=false disables the repair, except in horaedb.cluster.repair.
 - name: Select the host that repairs forgotten shards
   ansible.builtin.add_host: {name: "{{ item }}", groups: horaedb_to_plan_repair}

@@ -20,6 +20,7 @@
     downtimes: "{{ preflight_downtimes }}"
     repair: "{{ preflight_repair }}"
     restore: "{{ preflight_restore }}"
+    recover: "{{ preflight_recover }}"
     only_stops: "{{ preflight_only_stops }}"
     start_over: "{{ preflight_start_over }}"
     replaced: "{{ preflight_replaced }}"

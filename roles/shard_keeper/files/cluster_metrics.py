@@ -65,7 +65,7 @@ def _read_health(settings: Settings, member: Member) -> Tuple[bool, bool]:
 def _read_records(settings: Settings) -> Dict[str, str]:
     etcd, cluster = Etcd(settings.member.etcd, Client(2 * settings.timeout)), settings.cluster
     keys = (settings.lock_key, assignment.key(cluster), downtime.key(cluster), snapshots.key(cluster))
-    stored = {**dict(zip(keys, etcd.get_many(*keys))), **etcd.range(data_backups.prefix(cluster))}
+    stored = {**dict(zip(keys, etcd.get_many(*keys))), **etcd.range(data_backups.prefix(cluster)), **etcd.range(data_backups.schedule_prefix(cluster))}
     return {key: entry.value for key, entry in stored.items() if entry}
 
 
@@ -116,6 +116,12 @@ def _record_metrics(settings: Settings, records: Mapping[str, str]) -> Iterator[
     backups += [({"kind": "rows", "host": host}, _timestamp(records.get(data_backups.prefix(cluster) + host, ""))) for host in settings.hosts_with_rows]
     yield Metric(PREFIX + "backup_timestamp_seconds", "Time of the last backup, or 0.", backups)
     yield Metric(PREFIX + "backup_max_age_seconds", "Age at which a backup is overdue, or 0.", by_label("kind", settings.backup_ages))
+    schedule = data_backups.schedule_prefix(cluster)
+    seconds = records.get(schedule + "seconds", "")
+    hosts = (*map(settings.host_of, settings.nodes), data_backups.UPKEEP) if seconds.isdigit() else ()
+    failures = {host: bool(records.get("%serrors/%s" % (schedule, host))) for host in hosts}
+    yield Metric(PREFIX + "backup_interval_seconds", "Interval of the backup timers.", [({}, int(seconds))] if hosts else [])
+    yield Metric(PREFIX + "backup_failed", "Whether the last run of a backup timer has failed.", by_label("host", failures))
 
 
 def _shard_metrics(settings: Settings, nodes: Mapping[str, NodeState], view: Mapping[int, str], record: Optional[assignment.Assignment]) -> Iterator[Metric]:

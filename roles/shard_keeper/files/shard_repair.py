@@ -83,6 +83,8 @@ class ShardRepair:
         """Return why the shard can't be mapped to its recorded node, or an empty text."""
         if record.moving and record.moving.shard == shard:
             return "its move is unfinished, so run horaedb.cluster.rebalance"
+        if shard in record.incomplete_shards:
+            return "its restore is unfinished, so repeat that playbook"
         node = record.shards.get(shard)
         if node is None or node != last_owner:
             return "the record has it on %s, but the shard map had it last on %s, so run horaedb.cluster.repair" % (node, last_owner)

@@ -7,6 +7,6 @@
 - name: Locate the moved shards
   horaedb.cluster.procedure:
     name: locate_moved_shards
-    options: {notes: "{{ lookup('horaedb.cluster.run', 'by_host', '__shard_move_notes', 'notes') }}"}
+    options: {notes: "{{ lookup('horaedb.cluster.run', 'by_host', '__shard_move_notes', 'notes') }}", named: "{{ horaedb_shard_moves | default('') }}"}
   register: __shard_move_located
   run_once: true

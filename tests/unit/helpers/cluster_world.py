@@ -242,6 +242,7 @@ class FakeNode:
     server_addr: str
     shards: dict[int, str] = field(default_factory=dict)
     flush: Any = None
+    metrics: str = ""
     sql: list[Reply] = field(default_factory=list)  # answers for the next statements
 
     def __post_init__(self) -> None:
@@ -288,6 +289,8 @@ class FakeNode:
             return 200, {"status": "ok"}
         if path == "/debug/shards":
             return 200, [{"id": shard, "role": "Leader", "version": 1, "status": status} for shard, status in self.shards.items()]
+        if path == "/metrics":
+            return 200, self.metrics.encode()
         if path == "/debug/flush_memtable":
             return 200, self.flush or {"success": ["t"], "failed": []}
         if path == "/sql":

@@ -10,5 +10,9 @@ horaemeta_default_cluster_shard_total: 8
 # Tables that clients create delete their rows at this age. Without it, after 7 days: docs/clients.md
 horaedb_retention: 90d
 
+# Each table has one copy. With these two, the data nodes save it every 5 minutes: docs/backup.md
+# horaedb_backup_repository: /mnt/backups
+# horaedb_backup_password: take-this-from-a-vault
+
 # Only the cluster's hosts reach HoraeMeta, which has no passwords. For users, HTTPS and a list of clients, see docs/security.md.
 horaedb_cluster_firewall: true

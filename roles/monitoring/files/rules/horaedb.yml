@@ -172,7 +172,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The table {{ $labels.table }} lacks {{ $value }} files on {{ $labels.host }}, so its queries fail.
-          description: Run horaedb.cluster.restore_data, or follow "Damaged tables" in docs/power.md.
+          description: Run horaedb.cluster.recover, or follow "Damaged tables" in docs/power.md.
       - alert: HoraeDBOutOfMemory
         expr: time() - max by (cluster, host) (label_replace(horaedb_crash_timestamp_seconds{cause="out-of-memory"}, "host", "$1", "instance", "(.*)")) < 900
         labels: {severity: critical}
@@ -221,6 +221,21 @@ groups:
           summary: >-
             {{ $labels.mountpoint }} on {{ $labels.host }} has {{ $value | humanizePercentage }} free, and is full or will be within six hours.
           description: Free some space, or add a data node and run horaedb.cluster.rebalance.
+      - alert: HoraeDBBackupFails
+        expr: max by (cluster, host) (max_over_time(horaedb_cluster_backup_failed[1m])) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The backup job of {{ $labels.host }} has failed.
+          description: horaedb.cluster.status shows restic's error and the remedy.
+      - alert: HoraeDBBackupLate
+        expr: >-
+          time() - (max by (cluster, kind, host) (max_over_time(horaedb_cluster_backup_timestamp_seconds[1m])) > 0)
+          > on (cluster) group_left 2 * max by (cluster) (max_over_time(horaedb_cluster_backup_interval_seconds[1m])) + 600
+        labels: {severity: critical}
+        annotations:
+          summary: No timer has saved the {{ $labels.kind }}{{ with $labels.host }} of {{ . }}{{ end }} for {{ $value | humanizeDuration }}.
+          description: Run horaedb.cluster.backup, which shows the error.
       - alert: HoraeDBBackupOld
         expr: >-
           time() - (max by (cluster, kind, host) (max_over_time(horaedb_cluster_backup_timestamp_seconds[1m])) > 0)

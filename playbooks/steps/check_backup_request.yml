@@ -8,4 +8,4 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the request
-      ansible.builtin.include_role: {name: horaedb.cluster.maintenance, tasks_from: validate_data_work, rolespec_validate: false}
+      ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: check_request, rolespec_validate: false}

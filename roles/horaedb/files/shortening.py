@@ -1,10 +1,9 @@
 # Copyright (c) 2026, the horaedb.cluster authors
-# Apache License 2.0, or at your choice GNU General Public License v3.0+
-# (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
+# Apache License 2.0, see LICENSE
+# SPDX-License-Identifier: Apache-2.0
 """Remove the records that a replay would skip. HoraeDB decodes all of its WAL at each start, and all of the manifest's log for each table.
 
-write_excerpts      while HoraeDB runs      selects the needed records of each segment (excerpt.py), and changes none of HoraeDB's files
+write_excerpts      while HoraeDB runs      selects the needed records of each segment (datafiles/excerpt.py), and changes none of HoraeDB's files
 replace_segments    before its start        puts each excerpt and the later records in the place of their segment
 release_originals   once it is Ready        deletes the replaced segments
 

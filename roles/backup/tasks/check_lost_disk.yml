@@ -20,9 +20,9 @@
 # plugins/module_utils/procedures/lost_disk.py
 - name: Check the lost data
   horaedb.cluster.procedure:
-    name: "{{ 'check_restore' if maintenance_data == 'restore' else 'check_loss' }}"
+    name: "{{ 'check_restore' if __backup_work == 'restore' else 'check_loss' }}"
     topology: "{{ __validated.topology_json }}"
     options: >-
-      {{ dict(archive=horaedb_data_restore_from | default(''), confirmation=horaedb_lost_disk | default('')) if maintenance_data == 'restore'
+      {{ dict(archive=horaedb_data_restore_from | default(''), confirmation=horaedb_lost_disk | default('')) if __backup_work == 'restore'
          else dict(host_state=preflight_host.state, confirmation=horaedb_lost_disk | default('')) }}
-  register: maintenance_checked_disk
+  register: __backup_checked_disk

@@ -1,0 +1,12 @@
+---
+# The sources, failures and interruptions of backups and recoveries.
+platforms:
+  - {name: meta1, groups: [horaemeta]}
+  - {name: meta2, groups: [horaemeta]}
+  - {name: meta3, groups: [horaemeta]}
+  - {name: db1, groups: [horaedb]}
+  - {name: db2, groups: [horaedb]}
+  - {name: db3, groups: [horaedb]}
+  - {name: db4}
+  - {name: db5}
+  - {name: client}
