@@ -36,10 +36,12 @@
         - name: Pause and run the hook before_host
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: before_host}
           when: &has_hooks horaedb_cluster_hooks is defined or horaedb_cluster_pause is defined
-        - name: Archive this data node
-          ansible.builtin.include_role:
-            name: horaedb.cluster.backup
-            tasks_from: "{{ 'archive' if inventory_hostname in lookup('horaedb.cluster.run', 'local_wal_hosts') else 'whole_disk' }}"
+        - name: Archive the running data node
+          ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: archive}
+          when: inventory_hostname in lookup('horaedb.cluster.run', 'local_wal_hosts')
+        - name: Stop the data node for its archive
+          ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: whole_disk}
+          when: inventory_hostname not in lookup('horaedb.cluster.run', 'local_wal_hosts')
         - name: Run the hook after_host
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: after_host}
           when: *has_hooks

@@ -22,7 +22,13 @@
     - name: Check the request
       block:
         - name: Refuse a part of the cluster
-          ansible.builtin.import_role: {name: horaedb.cluster.operation, tasks_from: assert_whole_run}
+          ansible.builtin.fail:
+            msg: --limit excludes {{ excluded | join(', ') }}. It may only exclude dead members; remove dead data nodes from their group. Nothing was restored.
+          vars:
+            needed: "{{ groups['horaemeta'] | difference(preflight_result.away) + groups['horaedb'] }}"
+            excluded: "{{ needed | map('extract', hostvars) | rejectattr('preflight_host', 'defined') | map(attribute='inventory_hostname') }}"
+          when: excluded | length > 0
+          run_once: true
         - name: Refuse stopped members
           ansible.builtin.fail:
             msg: The members have metadata, but no quorum. Run `systemctl start horaemeta` on them, or horaedb.cluster.restore. Nothing was restored.

@@ -15,10 +15,12 @@
         - name: Pause and run the hook before_host
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: before_host}
           when: &has_hooks horaedb_cluster_hooks is defined or horaedb_cluster_pause is defined
-        - name: Restore its shards, or its whole disk
-          ansible.builtin.include_role:
-            name: horaedb.cluster.backup
-            tasks_from: "{{ 'lost_disk' if lookup('horaedb.cluster.run', 'has_local_shards') else 'whole_disk' }}"
+        - name: Replace its shards
+          ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: lost_disk}
+          when: lookup('horaedb.cluster.run', 'has_local_shards')
+        - name: Replace its whole disk
+          ansible.builtin.include_role: {name: horaedb.cluster.backup, tasks_from: whole_disk}
+          when: not lookup('horaedb.cluster.run', 'has_local_shards')
         - name: Run the hook after_host
           ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: after_host}
           when: *has_hooks

@@ -74,6 +74,8 @@ ALTERNATIVES: Mapping[str, object] = {
     "horaedb_meta_endpoint": Elsewhere("needs a balancer", "molecule/changes/tests/test_2_changes.py"),
     "horaedb_group": GROUPS,
     "horaedb_data_keeper_enabled": Elsewhere("removes a service", "molecule/standalone/tests/test_data_keeper.py"),
+    "horaedb_retention": "30d",
+    "horaedb_wal_limit_mib": 48,
     "horaedb_data_keeper_executable": "/bin/python3",
     "horaedb_data_keeper_install_dir": "/opt/other-data-keeper",
     "horaedb_binary": PROGRAM,

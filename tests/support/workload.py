@@ -188,6 +188,10 @@ class LoadedSite:
     def query(self, statement):
         return self.repeat(sql, statement, 60).get("rows")
 
+    def drop(self, table):
+        self.query("DROP TABLE IF EXISTS " + table)
+        assert not any(table in names for names in self.tables().values())
+
     def tables(self):
         """Return the names of each shard's tables."""
         shards = post(self.cluster.api(self.cluster.leader()) + "/api/v1/getShardTables", {"clusterName": NAME, "shardIDs": sorted(SHARDS)}, 30)["data"]

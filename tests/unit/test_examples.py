@@ -23,7 +23,7 @@ VARIABLES = [block for block in manual.blocks("yaml") if block not in INSTALL_FI
 COMMANDS = [shlex.split(line) for block in manual.blocks("sh") for line in block.text.splitlines() if re.match(r"\S*ansible-playbook ", line)]
 INSTALLATIONS = [block for block in manual.blocks("sh") if "ansible-galaxy" in block.text]
 # Names of tables, metrics and modules that look like variables.
-OTHER_NAMES = re.compile(r"horaedb_(cluster|cluster_|cluster_smoke\w*|shard_keeper_\w*|data_keeper_(protected|missing_files))$|horaemeta_leader$")
+OTHER_NAMES = re.compile(r"horaedb_(crash_\w+|cluster|cluster_|cluster_smoke\w*|shard_keeper_\w*|data_keeper_(flush_failed|protected|missing_files))$|horaemeta_leader$")
 
 
 class Folder:

@@ -62,7 +62,7 @@ def test_a_failure_under_the_lock_releases_it_and_ends_the_run(path: pathlib.Pat
     is_locked = False
     for file, play in plays(path):
         # These plays release the lock, or run after its end.
-        if is_locked and play["name"] not in ("Release the lock during a manual downtime", "Set up the monitoring", "Remove the monitoring"):
+        if is_locked and play["name"] not in ("Release the lock during a manual downtime", "Set up the monitoring", "Set up the backups", "Remove the monitoring"):
             assert play.get("any_errors_fatal") or play.get("serial") == 1, play["name"]
             assert all("fail" in [file.stem for file in task_files(task.get("rescue", []))] for task in play["tasks"]), play["name"]
         is_locked = is_locked or file == "preflight_and_lock.yml"
@@ -78,7 +78,7 @@ def test_the_lookup_run_lists_exactly_the_values_in_use() -> None:
     files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*") if path.suffix in (".yml", ".j2")]
     used_names = {name for path in files for name in re.findall(r"'horaedb.cluster.run', '(\w+)'", path.read_text(encoding="utf-8"))}
     assert used_names == {re.findall(r"\w+", note)[1] for note in yaml.safe_load(run.DOCUMENTATION)["notes"]}
-    assert used_names <= set(dir(run.AccessState))
+    assert used_names <= set(dir(run.BackupState))
 
 
 @pytest.mark.parametrize("paths", [PLAYBOOKS, [ROOT / "site.yml"]], ids=["playbooks", "site.yml"])
@@ -119,4 +119,4 @@ def test_steps_that_take_a_host_down_run_the_operators_hooks() -> None:
     serial_plays = {play["name"]: play for path in PLAYBOOKS for _file, play in plays(path) if "serial" in play}
     steps = {name: [file.stem for file in task_files(play["tasks"][0]["block"])] for name, play in serial_plays.items()}
     without_hooks = {name for name, files in steps.items() if files[:1] + files[-1:] != ["before_host", "after_host"]}
-    assert without_hooks == {"Reconcile the tables of HoraeMeta and the data nodes", "Write and verify the archives"}
+    assert without_hooks == {"Reconcile the tables of HoraeMeta and the data nodes"}

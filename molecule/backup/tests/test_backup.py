@@ -51,7 +51,7 @@ def test_clients_notice_no_backup(site, bulk):
     def change_tables():
         number = next(numbers)
         site.query(CREATE % ("brief%d" % number))
-        site.query("DROP TABLE IF EXISTS brief%d" % max(0, number - 3))
+        site.drop("brief%d" % max(0, number - 3))
 
     def probe(table):
         start = time.monotonic()

@@ -1,6 +1,7 @@
 """Memory and WAL level off on data nodes with 1 GiB, also with idle and dropped tables."""
 
 import time
+from statistics import median
 
 from tests.support.cluster import pass_time
 from tests.support.workload import Bulk, Prometheus, record
@@ -15,7 +16,7 @@ def test_half_an_hour_of_writes(site):
     prometheus, bulk, idle = Prometheus(site), Bulk(site, rate=20_000), Bulk(site, "idle", tables=16)
     idle.fill(80_000)
     for table in list(idle.batches)[:8]:
-        site.query("DROP TABLE " + table)
+        site.drop(table)
         del idle.batches[table]
     site.kill_all()
 
@@ -30,6 +31,6 @@ def test_half_an_hour_of_writes(site):
             wal.append(max(site.mib(host, "wal") for host in site.cluster.nodes))
     record("rows, and MiB of memory and of WAL in each minute", (bulk.size * sum(map(len, bulk.batches.values())), memory, wal))
     assert processes() == before
-    assert max(wal) <= LONGEST_WAL and max(memory[20:]) <= 1.25 * max(memory[10:20])
+    assert max(wal) <= LONGEST_WAL and median(memory[20:]) <= 1.15 * median(memory[10:20])
     assert not bulk.missing() and not idle.missing()
     prometheus.assert_stored()

@@ -32,7 +32,7 @@ class Tables:
         self.values[name] = set()
 
     def drop(self, name):
-        self._site.query("DROP TABLE " + name)
+        self._site.drop(name)
         del self.values[name]
 
     def write(self):
@@ -102,8 +102,9 @@ def test_a_failing_repository_is_reported_and_harms_nothing(site, tables):
     assert "Connection refused" in status and "rows without a backup: db1 " in status
     server.check_output("mkdir /srv/full && mount -t tmpfs -o size=4k full /srv/full && fallocate -l 4k /srv/full/filler")
     server.check_output("mount --bind /srv/full %s/data", FOLDER)
-    assert "Free some space" in node.run(JOB % "save").stdout
+    message = node.run(JOB % "save").stdout
     server.check_output("umount %s/data", FOLDER)
+    assert "Free some space" in message
     # `key passwd` holds its lock while it waits for the pipe.
     command = "mkfifo /tmp/pipe; RESTIC_PASSWORD=%s timeout -s KILL 8 restic -r %s key passwd --new-password-file /tmp/pipe"
     server.run(command, backups.PASSWORD, FOLDER)
@@ -146,6 +147,7 @@ def test_a_dead_node_is_recovered_and_serves_nothing_after_its_return(site, tabl
     tables.drop(dropped)
     newer = [name for name in tables.on("db3") if name.startswith("new")]
     site.use("db1", "db2")
+    site.refused("recover", "--limit", "!db2", extra=CONSENT, expect=("--limit excludes db2",))
     site.refused("recover", extra=CONSENT, expect=("still runs",))
     site.machines.kill_host("db3")
     site.machines.on("db1").check_output("%s && %s" % (JOB % "save", JOB % "upkeep"))

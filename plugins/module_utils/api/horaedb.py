@@ -26,6 +26,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import (
 Login = Tuple[str, str]
 # Counters of a process: the flushes of tables with new rows, the successful ones among them, and the replayed batches of the WAL.
 FLUSH_ATTEMPTS, FLUSHES, REPLAYS = "table_flush_duration_count", "table_flush_sst_num_count", "wal_replay_apply_logs_duration_count"
+# The attempts to read a table's manifest.
+OPENINGS = "recover_table_meta_from_snapshot_duration_count"
 # Seconds. A flush or a replay may take LONGEST_WORK, if it makes progress. A flush must complete a table within STALLED.
 STALLED, LONGEST_WORK = 60.0, 3600.0
 

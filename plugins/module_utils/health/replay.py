@@ -6,9 +6,10 @@
 
 from __future__ import annotations
 
+import time
 from typing import Dict, Iterable, Tuple
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import LONGEST_WORK, REPLAYS, HoraeDB
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaedb import LONGEST_WORK, OPENINGS, REPLAYS, HoraeDB
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.http import CallFailed, Client
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.wait import wait
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
@@ -16,6 +17,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology imp
 OPENING = "Opening"
 # Seconds for one batch of records.
 STEP = 20.0
+# Seconds between two readings of the opened tables.
+INTERVAL = 1.0
 
 
 def is_advancing(nodes: Iterable[Node], elapsed: float) -> bool:
@@ -30,6 +33,17 @@ def _completes_step(node: Node) -> bool:
 
     try:
         before = shards, steps = read()
-        return OPENING in shards.values() and steps > 0 and wait(lambda _elapsed: OPENING if read() == before else None, STEP, 0.5).missing is None
+        if OPENING not in shards.values():
+            return False
+        return _reads_manifests(node) or steps > 0 and wait(lambda _elapsed: OPENING if read() == before else None, STEP, 0.5).missing is None
     except CallFailed:
         return False
+
+
+def _reads_manifests(node: Node) -> bool:
+    """The count must grow twice in a row, because a shard with a missing table also makes an attempt every 5 s."""
+    counts = [HoraeDB(node.http, Client()).count(OPENINGS)]
+    while counts[0] and len(counts) < 3:
+        time.sleep(INTERVAL)
+        counts.append(HoraeDB(node.http, Client()).count(OPENINGS))
+    return len(set(counts)) == 3

@@ -22,7 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import s
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import check
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema import values as schema_values
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.keys import Key, Schema
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Derived, tables, values_of_keys
+from ansible_collections.horaedb.cluster.plugins.plugin_utils.schema.variables import TABLE, Derived, Kind, tables, values_of_keys
 
 _SECRET = re.compile(r"secret|password|passwd|token|credential|key_id", re.IGNORECASE)
 
@@ -154,9 +154,8 @@ class _Converter:
 
     def _plain(self) -> dict[str, Any]:
         rows = [row for row in values_of_keys(self._schema.daemon) if not row.follows]
-        for row in rows:
-            self._take(row.key.split("."))
-        return {row.name: self._check.value(row.key) for row in rows}
+        written = {row.name: self._take(row.key.split(".")) for row in rows}
+        return {row.name: self._check.value(row.key) for row in rows if row.kind is not Kind.OTHER or written[row.name] is not None}
 
     def _take(self, path: Any) -> Any:
         tree = self._rest

@@ -49,8 +49,6 @@ def settings(memory: int, has_keeper: bool) -> Tree:
         "compaction.memory_limit": "%dMiB" % min(4096, memory // 4),
         # Each round queues all tables, so those beyond the default of 1,024 would never be compacted.
         "compaction.max_pending_compaction_tasks": 1_000_000,
-        # Only a snapshot lets the manifest's log shrink, which is read once for each table at a start.
-        "manifest.snapshot_every_n_updates": 5,
         # The default reserves 2 MiB for each table with one unflushed row.
         "table_opts.arena_block_size": 64 << 10,
     }

@@ -30,6 +30,8 @@ def from_paths(values: Mapping[str, Any]) -> Tree:
     """Return the tree that has these values at these paths, in this order. None values are omitted."""
     tree: Tree = {}
     for path, value in values.items():
+        if value is None:
+            continue
         for step in reversed(path.split(".")):
             value = {step: value}
         tree = merge(tree, value)

@@ -21,10 +21,23 @@
       ansible.builtin.include_tasks: check_lost_disk.yml
       when: __backup_work == 'forget'
 
-    - name: Stop the node, work on its data, start it
-      ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: "{{ __backup_step }}"}
-      loop: [take_data_node_out, "{{ __backup_work }}_data", return_data_node]
-      loop_control: {loop_var: __backup_step}
+    - name: Stop this data node
+      ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: take_data_node_out}
+
+    - name: Save the data
+      ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: save_data}
+      when: __backup_work == 'save'
+
+    - name: Restore the data
+      ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: restore_data}
+      when: __backup_work == 'restore'
+
+    - name: Forget the lost tables
+      ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: forget_data}
+      when: __backup_work == 'forget'
+
+    - name: Start this data node
+      ansible.builtin.include_role: {name: horaedb.cluster.horaedb, tasks_from: return_data_node}
 
     - name: Archive the kept files
       ansible.builtin.include_tasks: archive.yml

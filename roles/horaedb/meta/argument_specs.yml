@@ -126,7 +126,9 @@ argument_specs:
             docs/storage.md.
       horaedb_retention:
         type: str
-        description: Age at which the rows of new tables expire, such as V(90d). By default 7 days. Existing tables keep their value.
+        description:
+          - Age at which the rows of new tables expire, such as V(90d). Existing tables keep their value.
+          - The default is 7 days.
       horaedb_settings:
         type: dict
         default: {}
@@ -201,7 +203,9 @@ argument_specs:
         description: Directory for the data keeper's program.
       horaedb_wal_limit_mib:
         type: int
-        description: The data keeper flushes all tables after this many MiB of new WAL. By default 64, or 1/32 of HoraeDB's memory if that is less.
+        description:
+          - The data keeper flushes all tables after this many MiB of new WAL.
+          - The default is 64, or 1/32 of HoraeDB's memory if that is less.
   restart:
     short_description: Restarts a HoraeDB data node
     description:

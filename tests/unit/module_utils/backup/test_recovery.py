@@ -185,9 +185,13 @@ def test_written_tables_are_read_from_etcd_and_from_its_snapshot(tmp_path):
 def test_wrong_variables(world, values, count):
     variables = backup_rules.VARIABLES | {"horaedb_backup_" + name: value for name, value in {"repository": "/r", "password": "p", **values}.items()}
     topology = replace(world.topology, nodes=(replace(world.topology.nodes[0], has_data_keeper=True),))
-    assert len(backup_rules.wrong_settings(topology, {"db1": variables})) == count
+    assert [finding.rule for finding in backup_rules.wrong_settings(topology, {"db1": variables})] == ["backup.settings"] * count
 
 
 def test_data_nodes_need_keepers_and_one_password(world):
     by_host = {host: backup_rules.VARIABLES | {backup_rules.REPOSITORY: "/r", backup_rules.PASSWORD: host} for host in world.nodes}
     assert len(backup_rules.wrong_settings(world.topology, by_host)) == 2 * len(by_host) - 1
+
+
+def test_timers_without_a_repository_get_a_warning():
+    assert [finding.rule for hosts in ([], ["db1"]) for finding in backup_rules.omitted_repository(hosts)] == ["backup.omitted"]

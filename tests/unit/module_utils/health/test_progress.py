@@ -12,9 +12,11 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.verification impor
 
 
 @pytest.mark.parametrize(("status", "step", "elapsed", "expected"), [("Opening", 1, 0, True), ("Opening", 0, 0, False), ("Ready", 1, 0, False), ("Opening", 1, 4000, False)])
-def test_only_a_replay_that_advances_extends_a_wait(world, monkeypatch, status, step, elapsed, expected):
+@pytest.mark.parametrize("counter", [horaedb.REPLAYS, horaedb.OPENINGS])
+def test_only_a_replay_that_advances_extends_a_wait(world, monkeypatch, counter, status, step, elapsed, expected):
     counts = itertools.count(1, step)
-    monkeypatch.setattr(HoraeDB, "count", lambda *_arguments: next(counts))
+    monkeypatch.setattr(HoraeDB, "count", lambda _api, metric: next(counts) if metric == counter else 0)
+    monkeypatch.setattr(replay, "INTERVAL", 0)
     monkeypatch.setattr(replay, "STEP", 0)
     world.nodes["db1"].shards[0] = status
     assert replay.is_advancing(world.topology.nodes, elapsed) is expected

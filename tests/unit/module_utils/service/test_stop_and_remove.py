@@ -52,6 +52,9 @@ def test_a_stop_waits_until_the_shards_are_protected(host: FakeHost, monkeypatch
     pids_at_stop: List[int] = []
 
     class Protection:
+        def before_stop(self, machine) -> None:
+            assert machine.systemd.pid
+
         def poll(self, _elapsed: float) -> Any:
             assert not host.systemd.pid, "the new leader must not receive a heartbeat of the node"
             return missing.pop() if missing else None
@@ -78,6 +81,9 @@ def test_a_slow_stop_protects_the_shards_during_and_after_the_shutdown(host: Fak
     moves: List[Tuple[float, bool]] = []
 
     class Protection:
+        def before_stop(self, machine) -> None:
+            assert machine.systemd.pid
+
         def poll(self, _elapsed: float) -> Any:
             moves.append((host.clock - began, bool(host.systemd.pid)))
 

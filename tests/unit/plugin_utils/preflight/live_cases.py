@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
-from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment, ShardMove
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment, Recovery, ShardMove
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtime
 
 from tests.unit.helpers.model_inventory import CLUSTER, DB, MEMBERS, META, NODES, REMOTE, Changes
@@ -86,6 +86,12 @@ CASES = [
         {"live.node-count": CLUSTER},
         ["4", "3", NODE_COUNT],
         transform=chain(with_entry(min_node_count=4), with_cluster(record=None, view={})),
+    ),
+    LiveCase(
+        "an unfinished recovery",
+        {"live.recovery": CLUSTER},
+        ["horaedb.cluster.recover"],
+        transform=with_cluster(record=Assignment("defaultCluster", "static", {0: DB1}, (DB1, DB2, DB3), recovery=Recovery("", [0]))),
     ),
     LiveCase(
         "an unfinished move",
@@ -305,7 +311,7 @@ CASES = [
     LiveCase(
         "a data node without its disk",
         {"data.node-empty": {"db2"}},
-        ["/var/lib/horaedb/manifest", "horaedb.cluster.restore_data", "horaedb.cluster.replace_disk", "--limit db2"],
+        ["/var/lib/horaedb/manifest", "horaedb.cluster.recover", "horaedb.cluster.replace_disk", "--limit db2"],
         transform=all_down,
         states={**states(), **states("db2", runs={}, missing_folders={"/var/lib/horaedb/manifest": True})},
     ),

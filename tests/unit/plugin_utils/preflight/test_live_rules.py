@@ -144,7 +144,7 @@ NO_RECORD = with_cluster(record=None)
 def test_only_a_cluster_that_was_never_in_use_is_recreated(transform: Callable[[Observation], Observation], hosts: States, starts_over: bool) -> None:
     """A wrong address in a first deployment must be correctable, but a cluster in use must never lose its metadata."""
     changed = Case("address", {}, members={"meta1": {"horaemeta_address": "192.0.2.99"}}).built().topology
-    unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore", "only_stops")
+    unused = ("downtimes", "replaced", "moved", "storage", "connections", "seen_again", "repair", "restore", "recover", "only_stops")
     args = {**{name: {} for name in unused}, "deploy": True, "start_over": True}
     verdict = cluster_check.check_cluster(changed, transform(running_cluster()), hosts, args, cluster_check.Run(list(hosts), False, 5, ""))
     assert bool(verdict.returned["start_over"]) is starts_over

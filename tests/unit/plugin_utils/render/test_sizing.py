@@ -2,6 +2,8 @@ import pytest
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render import sizing
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.render.daemon_config import horaedb_config
 
+from tests.unit.helpers.model_inventory import good
+
 
 @pytest.mark.parametrize(
     ("host", "has_member", "options", "engine", "expected"),
@@ -19,8 +21,8 @@ def test_the_lowest_limit_counts(host, has_member, options, engine, expected):
     assert sizing.memory_mib(host, has_member, options, engine) == expected
 
 
-def test_the_operators_settings_win(world):
-    analytic = horaedb_config(world.topology, "db1", {"analytic": {"db_write_buffer_size": 7, "replay_batch_size": None}}, memory=1024)["analytic"]
+def test_the_operators_settings_win():
+    analytic = horaedb_config(good(), "db1", {"analytic": {"db_write_buffer_size": 7, "replay_batch_size": None}}, memory=1024)["analytic"]
     assert analytic["db_write_buffer_size"] == 7 and "replay_batch_size" not in analytic and analytic["storage"]["mem_cache_capacity"] == "64MiB"
 
 

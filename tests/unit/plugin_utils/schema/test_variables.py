@@ -59,7 +59,7 @@ def test_the_table_agrees_with_the_schemas_and_the_roles(daemon: str, version: s
 def test_the_table_lists_exactly_the_rendered_keys(daemon: str, tree: dict[str, Any]) -> None:
     whole = {".".join(path) for path in tables(daemon).values()}
     inside = {*ADDED, *(path + ".type" for path in whole)} if whole else set()
-    assert set(_paths(tree)) == set(written(daemon)) - whole | inside
+    assert set(_paths(tree)) == set(written(daemon)) - whole - {"analytic.table_opts.ttl"} | inside  # horaedb_retention has no default
 
 
 def _paths(tree: Any, prefix: str = "") -> Iterator[str]:
