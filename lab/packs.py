@@ -29,6 +29,7 @@ SHARING_SCENARIOS = ("access", "airgap", "artifacts", "container", "dynamic", "g
 SCENARIO_NEEDS = {
     **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,), "former-inventory": (HISTORY,), "power": (HISTORY, DISKS)},
     "recovery": (HISTORY,),
+    **dict.fromkeys(("workload", "large-workload", "memory", "backup"), (DISKS,)),
     **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
 }
 # The simulators have no storage engine.

@@ -17,6 +17,7 @@ import pytest
 
 from tests.support import certificate, manual
 from tests.support.cluster import NAME, SHARDS, until
+from tests.support.disks import Disk
 from tests.support.operator import Operator
 from tests.support.playbook import ROOT
 from tests.support.remote import facing
@@ -225,3 +226,10 @@ class LoadedSite:
 def site(inventory, tmp_path_factory, cluster, machines):
     with logged_in(USER, PASSWORD):
         yield LoadedSite(Operator(Site(inventory, tmp_path_factory.mktemp("inventories"))), cluster, machines)
+
+
+@pytest.fixture(scope="session", autouse=True)
+def disks(request, machines, tmp_path_factory):
+    """Give each data node a disk, because the engine may keep its containers in memory."""
+    for host in [host for host in machines.addresses if host.startswith("db")]:
+        request.addfinalizer(Disk(machines.container(host), "/var/lib/horaedb", tmp_path_factory.mktemp("disk") / "image", "ext4").remove)

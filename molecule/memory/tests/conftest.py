@@ -1,4 +1,4 @@
 """pytest finds a fixture by its name."""
 
 from tests.support.operated import machines  # noqa: F401
-from tests.support.workload import site  # noqa: F401
+from tests.support.workload import disks, site  # noqa: F401

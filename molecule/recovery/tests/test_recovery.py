@@ -153,7 +153,7 @@ def test_a_dead_node_is_recovered_and_serves_nothing_after_its_return(site, tabl
     site.machines.on("db1").check_output("%s && %s" % (JOB % "save", JOB % "upkeep"))
     assert len(snapshots(site)) == 10
     site.refused("site", expect=("live.nodes-removed", "horaedb.cluster.recover"))
-    assert "These tables are lost: %s." % ", ".join(newer) in site.done("recover", "--check").output
+    assert "These tables are lost: %s." % ", ".join(sorted(newer)) in site.done("recover", "--check").output
     site.done("recover", extra=CONSENT, horaedb_cluster_administrators=[*site.variables["horaedb_cluster_administrators"], site.machines.addresses["db3"]])
     for name in (*newer, dropped):
         tables.create(name)
@@ -171,6 +171,7 @@ def test_an_intact_disk_is_used_in_another_host(site, tables):
     site.machines.kill_host("db2")
     site.use("db1", "db4")
     site.done("recover", extra={"horaedb_recover_from": "disk", **CONSENT})
+    assert site.done("recover", extra={"horaedb_recover_from": "disk", **CONSENT}).changed == 0
     tables.assert_durable()
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import os
 import pwd
+import re
 import shutil
 from pathlib import Path
 from typing import Iterator, List, Mapping
@@ -42,8 +43,8 @@ class NotInCluster(Failure):
 def refuse_other_owner(repository: Repository, owner: str, cluster_id: str) -> None:
     if owner != cluster_id:
         raise BackupFailed(
-            "%s has the backups of another cluster, so this cluster saves nothing. Set another horaedb_backup_repository; or, if this cluster replaces "
-            "the other one, run horaedb.cluster.site -e horaedb_backup_take_repository=%s" % (repository.place, owner),
+            "%s has the backups of another cluster, so this cluster saves nothing. Set another horaedb_backup_repository; or, once this cluster has "
+            "recovered its shards and replaces it, run horaedb.cluster.site -e horaedb_backup_take_repository=%s" % (repository.place, owner),
             "owner",
         )
 
@@ -52,8 +53,9 @@ def save_rows(topology: Topology, node: Node, repository: Repository) -> str:
     """Save each shard of this data node. One shard's failure doesn't stop the others. Return a summary."""
     if not shard_copy.is_local(node):
         return "The rows of %s aren't saved, because horaedb_object_store or horaedb_wal isn't Local. Only the metadata is saved." % node.host
-    moment, folder = journal.now(), shard_copy.work_folder(node, "backup")
+    moment, folder = journal.now(), shard_copy.work_folder(node)
     shards, catalog = _own_shards(topology, node), StoredCatalog(topology).read()
+    _refuse_former_directories(node)
     copies, problems = [], []
     with _as_user(node.user):
         for name in set(layout.names_in(folder)) - set(map(str, shards)):
@@ -97,6 +99,13 @@ def maintain(topology: Topology, repository: Repository, keep: Mapping[str, int]
         repository.run("check", "--no-lock", "--read-data-subset=%d/30" % (journal.now().toordinal() % 30 + 1), limit=DAY / 2)
 
 
+def _refuse_former_directories(node: Node) -> None:
+    """move.yml leaves the old files in place, and only updates the timers at its end."""
+    config = Path(node.directories["horaedb_install_dir"], "current", "horaedb.toml").read_text(encoding="utf-8")
+    if set(map(os.path.normpath, re.findall(r'^data_dir = "(.*)"$', config, re.MULTILINE))) != {node.wal_dir, node.store_dir}:
+        raise BackupFailed("HoraeDB on %s has other directories than the backup timer. Run horaedb.cluster.site." % node.host, "moved")
+
+
 def _own_shards(topology: Topology, node: Node) -> List[int]:
     record = assignment.read(topology, REQUEST_TIMEOUT)
     if record is None or node.name not in record.nodes:
@@ -105,7 +114,7 @@ def _own_shards(topology: Topology, node: Node) -> List[int]:
 
 
 def _copy(node: Node, catalog: Catalog, shard: int, at: str) -> ShardCopy:
-    folder = "%s/%d" % (shard_copy.work_folder(node, "backup"), shard)
+    folder = "%s/%d" % (shard_copy.work_folder(node), shard)
     source, target, tables = Folders.below(node.wal_dir, node.store_dir), Folders.below(folder, folder), catalog.of_shards(shard)
     for root in node.data_folders:
         os.stat(root)  # creating it would let HoraeDB start without its disk

@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, field
 from typing import List, Mapping, Sequence
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.backup.restic import BackupFailed
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.catalog import Catalog, Table
 
@@ -65,6 +65,6 @@ def is_local(node: Node) -> bool:
     return node.wal == node.store == "Local"
 
 
-def work_folder(node: Node, purpose: str) -> str:
-    """Return a folder on the store's mount, which hard links and renames can't leave. Archives and moves skip it."""
-    return os.path.join(node.store_dir, "store", KEPT, purpose)
+def work_folder(node: Node) -> str:
+    """Return a folder on the store's mount, which hard links can't leave. Archives and moves skip it."""
+    return os.path.join(node.store_dir, "store", layout.KEPT, layout.BACKUP)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import shutil
 from pathlib import Path
 from typing import Dict, Iterable, List, Optional
 
@@ -25,6 +26,7 @@ def folders_in(directories: Iterable[str]) -> List[str]:
 def remove_spare_links(directory: str) -> None:
     """Remove the links whose originals exist. A recovery may still need the other files."""
     for folder in folders_in([directory]):
+        shutil.rmtree(os.path.join(folder, layout.BACKUP), ignore_errors=True)
         for parent, _folders, names in os.walk(folder):
             for link in (os.path.join(parent, name) for name in names):
                 with contextlib.suppress(FileNotFoundError):

@@ -21,6 +21,8 @@ LOGS = ("wal", "manifest")
 ROOTS = (*LOGS, "store")
 # The data keeper's folder in each root, because a hard link can't leave its mount. HoraeDB only opens folders with a number as their name.
 KEPT = ".kept"
+# In the store's KEPT: the last backup's copy of each shard, mostly as hard links.
+BACKUP = "backup"
 SNAPSHOTS = "manifest/snapshot"
 NUMBER = re.compile(r"(0|[1-9][0-9]*)")
 SEGMENT = re.compile(r"seg_([0-9]+)")

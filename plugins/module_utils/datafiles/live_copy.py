@@ -16,7 +16,7 @@ import shutil
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Mapping, Optional, Set
+from typing import Collection, Iterable, Mapping, Optional, Set
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import excerpt, layout, manifest, segment
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import SEGMENT, SNAPSHOTS, Folders, names_in, numbered
@@ -71,6 +71,16 @@ def copy_shard(source: Folders, target: Folders, shard: int, schemas: Mapping[in
     return Copied(set(schemas) - {table.id for table in tables.values() if table.name}, set(lacking.values()))
 
 
+def drop_other_tables(copy: Folders, shard: int, tables: Collection[int]) -> None:
+    """Record the drop of the tables that aren't restored. Without their files they would look damaged, and their rows would stay in the WAL."""
+    log, known = "%s/%d" % (copy.manifest, shard), manifest.read_tables(copy)
+    others = [table for table in known if table.id not in tables and not table.is_dropped]
+    if others:
+        sequences = [record.sequence for path in numbered(log, SEGMENT).values() for record in segment.records(path)]
+        last = max(sequences + [table.snapshot_end for table in known])
+        _append(log, [Record(table.id, sequence, table.encode_drop()) for sequence, table in enumerate(others, last + 1)])
+
+
 def _copy_log(source: str, target: str) -> int:
     """Return the last sequence number."""
     shutil.rmtree(target, ignore_errors=True)
@@ -97,7 +107,11 @@ def _copy_segment(path: str, copy: str) -> int:
 
 def _close_log(log: str, skipped: int) -> None:
     """The copy of the manifest is newer than that of the WAL, so new rows would get numbers that count as flushed."""
-    Path(log, "seg_%d" % (max(numbered(log, SEGMENT), default=0) + 1)).write_bytes(segment.HEADER + Record(NO_TABLE, skipped + LEAD, b"\0").encode())
+    _append(log, [Record(NO_TABLE, skipped + LEAD, b"\0")])
+
+
+def _append(log: str, records: Iterable[Record]) -> None:
+    Path(log, "seg_%d" % (max(numbered(log, SEGMENT), default=0) + 1)).write_bytes(segment.HEADER + b"".join(map(Record.encode, records)))
 
 
 def _copy_snapshot(source: str, target: str, folder: str) -> Optional[manifest.Table]:

@@ -13,7 +13,7 @@ import contextlib
 from dataclasses import dataclass, field, replace
 from typing import Any, Dict, List, Mapping, Optional, Set
 
-from ansible_collections.horaedb.cluster.plugins.module_utils.api.metadata import fields
+from ansible_collections.horaedb.cluster.plugins.module_utils.api.metadata import encode_field, fields
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import excerpt, layout, segment
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import NO_TABLE
@@ -48,6 +48,9 @@ class Table:
     def missing_files(self, store: str) -> List[str]:
         folder = "%s/%d/%d" % (store, self.schema, self.id)
         return ["%s/%s" % (folder, name) for name in sorted(self.file_names.difference(layout.names_in(folder)))]
+
+    def encode_drop(self) -> bytes:
+        return b"\0" + encode_field(DROP_TABLE, encode_field(1, self.schema) + encode_field(2, self.id) + encode_field(3, self.name.encode() or b"unknown"))
 
     def apply(self, kind: int, message: Any) -> None:
         if kind == ADD_TABLE:

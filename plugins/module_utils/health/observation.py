@@ -17,7 +17,7 @@ from typing import Any, Dict, Mapping, Optional, Tuple
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.etcd import EtcdMember
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import ClusterEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
-from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment, ShardMove
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.assignment import Assignment, Recovery, ShardMove
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.cures import Cured
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.downtime import Downtime
 
@@ -242,6 +242,7 @@ def _cluster(data: Mapping[str, Any]) -> ClusterStatus:
     if fields.get("record") is not None:
         record = _by_shard(_known_fields(Assignment, fields["record"]), "shards")
         record["moving"] = record.get("moving") and ShardMove(**record["moving"])
+        record["recovery"] = record.get("recovery") and Recovery(**record["recovery"])
         fields["record"] = Assignment(**record)
     fields["downtimes"] = {host: Downtime(**_known_fields(Downtime, entry)) for host, entry in (fields.get("downtimes") or {}).items()}
     fields["cures"] = tuple(Cured(**_known_fields(Cured, entry)) for entry in fields.get("cures") or ())

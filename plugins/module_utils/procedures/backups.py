@@ -109,7 +109,7 @@ def unschedule_backups(context: Context, in_cluster: bool = False) -> None:
     """Remove the timers and their files, but not the repository. in_cluster: the whole cluster continues without backups."""
     units = [name + kind for kind in (".timer", ".service") for name in TIMERS if context.machine.stat(UNITS + name + kind)]
     node = context.topology.node(context.host)
-    links = [shard_copy.work_folder(node, "backup")] if node and node.store_dir else []
+    links = [shard_copy.work_folder(node)] if node and node.store_dir else []
     paths = list(filter(context.machine.stat, [*(UNITS + unit for unit in units), *links, restic.CACHE, restic.FOLDER]))
     context.changed = bool(paths)
     if paths and context.may_change():

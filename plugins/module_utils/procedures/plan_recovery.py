@@ -58,7 +58,10 @@ def plan_recovery(context: Context, inputs: Mapping[str, str], consent: str, emp
         rewound = set(range(topology.shard_total))
     shards = sorted(lost | rewound | unfinished)
     if not shards and not empty:
-        refuse("nothing_lost", "No shard is lost. Remove a dead host from the group horaedb, or name shards in horaedb_recover_shards")
+        if request.time:
+            refuse("nothing_lost", "No shard is lost, so horaedb_recover_time needs horaedb_recover_shards")
+        context.warnings.append("No shard is lost, so this run restores nothing. To replace shards by their copies, set horaedb_recover_shards.")
+        return {"copies": [], "key": request.key}
     owners = record.shards if record else {}
     _refuse_living_nodes(context, set(owners.values()))
     places = recovery_plan.targets(topology, owners, shards, request.moves)
@@ -117,6 +120,8 @@ def _find_copies(context: Context, request: Request, shards: Sequence[int], cata
             copies.append(replace(copy, kind=ARCHIVE, place=archive, at=archives.saved_at(archive), size=os.path.getsize(archive)))
         elif holders:
             copies.append(replace(copy, kind=DISK, at=holders[-1][0], target=holders[-1][1]))
+        elif context.restic_environment and any(str(shard) in times for times in disks.values() for shard in shards):  # another node has died too
+            copies += _find_backups(context, [copy.shard], before)
         elif copy.records and not os.path.isfile(request.source):
             refuse("none", "Shard %d isn't in horaedb_recover_from=%s. Mount the disk or add the missing archive" % (copy.shard, request.source))
         else:
@@ -131,7 +136,7 @@ def _find_backups(context: Context, shards: Sequence[int], before: str) -> List[
     def read(shard: int) -> ShardCopy:
         own = [snapshot for snapshot in snapshots if snapshot.name == restic.shard_name(shard)]
         if not own:
-            refuse("none", "%s has no backup of shard %d. To give it up, add -e horaedb_recover_from=nothing" % (repository.place, shard))
+            refuse("none", "%s has no backup of shard %d. To give up all lost shards, add -e horaedb_recover_from=nothing" % (repository.place, shard))
         if own[0].at > before:
             refuse("none", "The oldest backup of shard %d is from %s. Correct horaedb_recover_time" % (shard, own[0].at))
         place = max(snapshot for snapshot in own if snapshot.at <= before).id

@@ -27,7 +27,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.backup import arch
 from ansible_collections.horaedb.cluster.plugins.module_utils.backup.recovery_plan import refuse
 from ansible_collections.horaedb.cluster.plugins.module_utils.backup.shard_copy import ARCHIVE, BACKUP, DISK, ShardCopy
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.file_system import sync_file_system
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, manifest, ownership
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import layout, live_copy, manifest, ownership
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders
 from ansible_collections.horaedb.cluster.plugins.module_utils.health.read import observe
 from ansible_collections.horaedb.cluster.plugins.module_utils.leadership import shard_locks
@@ -72,6 +72,7 @@ def fetch_shards(context: Context, copies: Sequence[str]) -> Dict[str, List[int]
                     unpacked[copy.place] = archives.unpack(copy.place, place + ".archive")
                 _take_shard(unpacked[copy.place], Folders.below(place, place), copy)
                 absent |= _absent_tables(Folders.below(place, place), copy)
+            live_copy.drop_other_tables(Folders.below(place, place), copy.shard, {table.id for table in copy.tables})
     return {"absent": sorted(absent)}
 
 
@@ -163,7 +164,7 @@ def end_recovery(context: Context, copies: Sequence[str], absent: Sequence[int])
         node = topology.node(host)
         if node is None or node.name in owners.values():
             record_downtime(topology, host, None, REQUEST_TIMEOUT)
-    context.changed = True
+    context.changed = bool(owners)
 
 
 def query_recovered_tables(context: Context, forget_tables: bool = False) -> None:

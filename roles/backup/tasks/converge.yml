@@ -26,6 +26,7 @@
     - name: Install the timers and save once
       horaedb.cluster.procedure:
         name: schedule_backups
-        options: "{{ lookup('horaedb.cluster.run', 'backup_timers') | combine({'save_now': __backup_plan is defined or __backup_repository is changed}) }}"
+        options: "{{ lookup('horaedb.cluster.run', 'backup_timers') | combine({'save_now': save_now}) }}"
         restic_environment: "{{ lookup('horaedb.cluster.run', 'restic_environment') }}"
+      vars: {save_now: "{{ __backup_plan.copies | default([]) | length > 0 or __backup_repository is changed }}"}
       when: __backup_repository.is_foreign is not defined

@@ -2,7 +2,7 @@
 # plugins/module_utils/procedures/plan_recovery.py. __backup_request has its options.
 - name: Install restic
   ansible.builtin.include_tasks: restic.yml
-  when: __backup_request.inputs.source == 'backup' and horaedb_backup_repository | default('') is truthy
+  when: __backup_request.inputs.source in ['backup', 'disk'] and horaedb_backup_repository | default('') is truthy
 
 - name: Find the shards on the disks
   horaedb.cluster.procedure: {name: read_disk}

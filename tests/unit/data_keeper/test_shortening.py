@@ -8,7 +8,7 @@ import pytest
 import shortening
 import wal_limit
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.metadata import encode_field
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import live_copy, manifest, segment
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import damage, live_copy, manifest, segment
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import Folders, segments_below
 from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.segment import HEADER, Record
 from hypothesis import given
@@ -172,3 +172,11 @@ def test_a_copy_names_damage_and_refuses_an_empty_disk(node, target):
     for shard, table in ((1, CPU), (0, 404)):
         with pytest.raises(live_copy.CopyFailed):
             live_copy.copy_shard(node.folders, target, shard, {table: 2})
+
+
+def test_a_table_that_is_not_restored_does_not_look_damaged(node):
+    (node.path / SST).unlink()
+    live_copy.drop_other_tables(node.folders, 0, {CPU})
+    assert damage.damaged_tables(node.folders)
+    live_copy.drop_other_tables(node.folders, 0, ())
+    assert not damage.damaged_tables(node.folders)

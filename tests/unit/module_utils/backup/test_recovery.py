@@ -108,7 +108,7 @@ def test_the_last_copy_before_the_time_goes_to_the_emptiest_node(site):
         ({}, lambda site: {"copy": replace(site.copy, format=2)}, "format"),
         ({"shards": "0"}, lambda _site: {"copy": copy_of(0, [table(B.id, "other")])}, "foreign"),
         ({}, lambda site: {"topology": replace(site.topology, topology_type="dynamic")}, "remote"),
-        ({}, lambda site: {"record": replace(site.record, shards={0: site.record.shards[1]})}, "nothing_lost"),
+        ({"time": "2026-01-02T10:00Z"}, lambda site: {"record": replace(site.record, shards={0: site.record.shards[1]})}, "nothing_lost"),
         ({}, lambda site: {"record": replace(site.record, shards={0: "127.0.0.1:%d" % site.topology.nodes[0].http_port})}, "alive"),
     ],
 )
@@ -133,13 +133,26 @@ def test_an_archive_of_another_cluster_is_refused(tmp_path):
         recover._absent_tables(folders, copy_of(0, [table(2199023255553, "other")]))
 
 
+@pytest.fixture
+def node(site, tmp_path):
+    captured_files.write(tmp_path, {"current/horaedb.toml": b'data_dir = "%s/"\n' % bytes(tmp_path)})
+    return replace(site.topology.nodes[0], store_dir=str(tmp_path), wal_dir=str(tmp_path), user=getpass.getuser(), directories={"horaedb_install_dir": tmp_path})
+
+
+@pytest.mark.parametrize(("change", "kind"), [({"wal_dir": "/former"}, "backup.moved"), ({}, "backup.files")])
+def test_a_former_or_empty_directory_is_not_saved(site, node, tmp_path, change, kind):
+    with pytest.raises(BackupFailed) as refusal:
+        save.save_rows(site.topology, replace(node, **change), None)
+    assert refusal.value.kind == kind and not (tmp_path / "store").exists()
+
+
 @pytest.mark.parametrize(("change", "saves"), [({}, 1), ({"shards": {1: DEAD}}, 0), ({"recovery": Recovery("", [1])}, 0)])
-def test_a_shard_that_leaves_during_its_copy_is_not_saved(site, monkeypatch, tmp_path, change, saves):
+def test_a_shard_that_leaves_during_its_copy_is_not_saved(site, monkeypatch, node, change, saves):
     def copy(*_arguments):
         site.record = replace(site.record, **change)
         return copy_of(1, [B])
 
-    saved, node = [], replace(site.topology.nodes[0], store_dir=str(tmp_path), user=getpass.getuser())
+    saved = []
     monkeypatch.setattr(save, "_copy", copy)
     monkeypatch.setattr(save.data_backups, "write", lambda *_arguments: None)
     save.save_rows(site.topology, node, SimpleNamespace(save=lambda *arguments: saved.append(arguments) or 0))
