@@ -53,6 +53,7 @@ def test_a_crash_with_a_nearly_full_wal(site, bulk):
 
 
 def test_an_upgrade(site, bulk, tmp_path):
+    bulk.fill(2_000_000)
     with open(shutil.copy(os.environ["HORAE_DB_BIN"], tmp_path), "ab") as program:
         program.write(b"another build")
     with bulk, site.outages("upgrade.yml") as outages:
@@ -63,7 +64,7 @@ def test_an_upgrade(site, bulk, tmp_path):
 def test_growth_and_rebalance(site, bulk):
     site.use("db1", "db2", "db3", "db4")
     site.done("site")
-    bulk.fill(1_000_000)
+    bulk.fill(6_000_000)  # nearly a whole segment for each shard
     with bulk, site.outages("rebalance.yml") as outages:
         site.done("rebalance")
     assert site.cluster.ready("db4") and max(outages) <= MOVE

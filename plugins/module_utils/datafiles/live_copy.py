@@ -81,6 +81,18 @@ def drop_other_tables(copy: Folders, shard: int, tables: Collection[int]) -> Non
         _append(log, [Record(table.id, sequence, table.encode_drop()) for sequence, table in enumerate(others, last + 1)])
 
 
+def drop_flushed_rows(copy: Folders, shard: int, schemas: Mapping[int, int]) -> None:
+    """Shorten the WAL of a closed shard's copy, which its new node would decode completely. The original must exist until the copy is synced."""
+    paths = {table: Path(copy.store, SNAPSHOTS, str(schema), str(table), "current") for table, schema in schemas.items() if copy.store}
+    snapshots = {table: manifest.decode_snapshot(path.read_bytes()) for table, path in paths.items() if path.exists()}
+    flushed = {number: table.flushed for number, table in snapshots.items() if table and not table.missing_files(copy.store)}
+    for path in numbered("%s/%d" % (copy.wal, shard), SEGMENT).values() if flushed else ():
+        records = list(segment.records(path))
+        # The last record keeps the sequence number.
+        needed = [record for record in records[:-1] if record.sequence > flushed.get(record.table, 0)] + records[-1:]
+        Path(path).write_bytes(segment.HEADER + b"".join(map(Record.encode, needed)))
+
+
 def _copy_log(source: str, target: str) -> int:
     """Return the last sequence number."""
     shutil.rmtree(target, ignore_errors=True)

@@ -114,6 +114,7 @@ def switch_shard(context: Context, port: int, limit: int) -> None:
             leader.close(shard, source)
             entries = copy_the_rest(Channel(source, context.node, port, seconds=channel.SILENCE), leader, shard)
             files = ShardFiles(context.node, shard, entries)
+            files.shorten_copy()
             files.sync(synced_at)
             files.install_logs()
             change_owner(context, shard)

@@ -23,7 +23,8 @@ from typing import Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, 
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.api.horaemeta import TableEntry
 from ansible_collections.horaedb.cluster.plugins.module_utils.common.atomic_write import replacing, sync_path
-from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT, LOGS
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles import live_copy
+from ansible_collections.horaedb.cluster.plugins.module_utils.datafiles.layout import KEPT, LOGS, Folders
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node
 
 # The folder beside the logs for incomplete copies. HoraeDB only opens folders with a number as their name.
@@ -90,7 +91,8 @@ class ShardFiles:
 
     def __init__(self, node: Node, shard: int, tables: Iterable[TableEntry]) -> None:
         self._node, self._shard, self._roots = node, str(shard), roots(node)
-        folders = ["%d/%d" % (table.schema_id, table.id) for table in tables]
+        self._tables = sorted({(table.id, table.schema_id) for table in tables})
+        folders = ["%d/%d" % (schema, table) for table, schema in self._tables]
         store = self._roots.get("store")
         self.rows = [Part("store", folders, store)] if store else []
         snapshots = [Part("store", ["manifest/snapshot/" + folder for folder in folders], store)] if store else []
@@ -107,6 +109,12 @@ class ShardFiles:
         notes = {**read_notes(self._node), self._shard: {"state": state, **fields}}
         with replacing(os.path.join(self._node.data_dir, NOTES)) as stream:
             stream.write(json.dumps(notes, indent=1).encode())
+
+    def shorten_copy(self) -> None:
+        """HoraeDB writes a snapshot of each table when it closes the shard."""
+        if self.logs:
+            wal, log = (part.destination for part in self._staged)
+            live_copy.drop_flushed_rows(Folders(wal, log, self._roots.get("store", "")), int(self._shard), dict(self._tables))
 
     def sync(self, since: float = 0.0) -> None:
         """Write the copied files to the disk. since: Unix time before which all changes are already there."""

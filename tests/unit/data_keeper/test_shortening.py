@@ -180,3 +180,13 @@ def test_a_table_that_is_not_restored_does_not_look_damaged(node):
     assert damage.damaged_tables(node.folders)
     live_copy.drop_other_tables(node.folders, 0, ())
     assert not damage.damaged_tables(node.folders)
+
+
+@pytest.mark.parametrize("has_files", [True, False])
+def test_a_moved_wal_loses_only_the_rows_in_its_snapshot(node, has_files):
+    snapshot, before = manifest.decode_snapshot((node.path / SNAPSHOT).read_bytes()), node.records("wal")
+    for path in ((node.path / SST).with_name(name) for name in snapshot.file_names):
+        path.touch() if has_files else path.unlink(missing_ok=True)
+    live_copy.drop_flushed_rows(node.folders, 0, {CPU: 2})
+    flushed = {record for record in before if record.table == CPU and record.sequence <= snapshot.flushed}
+    assert flushed and set(before) - set(node.records("wal")) == (flushed if has_files else set())
