@@ -1,4 +1,4 @@
-"""A cluster whose files depended on the order and on the first host keeps its addresses and its processes."""
+"""A cluster whose files depended on the order and on the first host keeps its addresses. Only HoraeDB restarts, for the sizes of its buffers."""
 
 import json
 
@@ -9,7 +9,7 @@ from tests.support.inventory import hostvars
 SETTINGS = [("logger", {"level": "info"}), ("limiter", {"write_block_list": ["a"]})]
 
 
-def test_nothing_is_renamed_or_restarted(inventory, tmp_path, on):
+def test_another_order_renames_and_restarts_nothing(inventory, tmp_path, on):
     hosts, release, variables = tmp_path / "hosts.json", tmp_path / "release", hostvars(inventory)
 
     def write(members, nodes, settings):
@@ -23,7 +23,7 @@ def test_nothing_is_renamed_or_restarted(inventory, tmp_path, on):
         return run
 
     def processes():
-        return [on(host).check_output("systemctl show --property=MainPID horaemeta horaedb horaedb-meta-proxy") for host in variables]
+        return [on(host).check_output("systemctl show --property=MainPID horaemeta horaedb-meta-proxy") for host in variables]
 
     releases.extract("0.6.0", release)
     write("m2 m3 m1", "m1 d1", SETTINGS)
@@ -34,6 +34,7 @@ def test_nothing_is_renamed_or_restarted(inventory, tmp_path, on):
     for limit in ("m3", "d1"):
         assert "8 of 8 shards" in done("playbooks/status.yml", "--limit", limit).output
     done("site.yml")
+    write("m3 m1 m2", "d1 m1", SETTINGS)
     assert done("site.yml", "--limit", "m1").changed == 0 and processes() == before
     assert "differs" not in done("playbooks/status.yml", variables={"horaedb_cluster_status_drift": True}).output
     done("playbooks/restart.yml", "--limit", "m3,d1")
