@@ -57,6 +57,8 @@ def test_clients_notice_no_backup(site, bulk):
         start = time.monotonic()
         site.send(write_lines, "%s,host=probe,region=eu value=1 %d" % (table, time.time() * 1000))
         durations.append(time.monotonic() - start)
+        if durations[-1] > 0.5:
+            print(time.strftime("%T"), table, durations[-1])
 
     reader = Reader({shard: partial(probe, next(name for name in names if name.startswith("bulk"))) for shard, names in site.tables().items()})
     with bulk:
@@ -67,7 +69,7 @@ def test_clients_notice_no_backup(site, bulk):
             pass_time(60 * MINUTES, began)
     record("writes beside backups: number, failures, the longest", (len(durations), len(reader.failures()), [round(value, 2) for value in sorted(durations)[-5:]]))
     journals = [site.machines.on(host).check_output("journalctl --unit=horaedb-backup") for host in site.cluster.nodes]
-    print(*journals)
+    print(*journals, *reader.failures(), sep="\n")
     assert not any("Failed" in journal for journal in journals) and min(map(len, times_of(site).values())) >= MINUTES - 1
     assert not reader.failures() and max(durations) <= 0.5
 
