@@ -10,9 +10,7 @@ license:
   - Apache-2.0
 tags: [database, timeseries, horaedb, cluster, infrastructure]
 repository: https://example.com/horaedb-cluster
-documentation: https://example.com/horaedb-cluster
 homepage: https://horaedb.apache.org
-issues: https://example.com/horaedb-cluster/issues
 build_ignore:
   - .*
   - Makefile
