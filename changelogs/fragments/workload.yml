@@ -1,6 +1,9 @@
 ---
 major_changes:
   - >-
+    Set ``meta_proxy_check_writes`` if clients write with another protocol than SQL. Without it, HoraeDB acknowledges and loses the writes that it forwards
+    to a starting data node or during an election (docs/clients.md).
+  - >-
     The outage of a restart no longer grows with the rows, and HoraeDB's memory is limited. ``site.yml`` restarts each data node once for the new settings.
     Existing tables keep their buffers; docs/planning.md has the statement that changes them, which makes a loss of rows in HoraeDB's own flushes rarer.
   - With ``horaedb_backup_repository``, timers save rows and metadata with restic, without an outage (docs/backup.md).

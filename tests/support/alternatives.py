@@ -99,6 +99,7 @@ ALTERNATIVES: Mapping[str, object] = {
     "horaedb_service_options": {"OOMScoreAdjust": 10},
     # The supporting services. The paths lead to the same programs.
     "meta_proxy_port": 22379,
+    "meta_proxy_check_writes": Elsewhere("the simulators have no gRPC", "molecule/workload/tests/test_workload.py"),
     "meta_proxy_package": "another-haproxy",
     "meta_proxy_executable": "/sbin/haproxy",
     "meta_proxy_install_dir": "/opt/other-proxy",

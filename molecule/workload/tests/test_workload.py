@@ -1,5 +1,6 @@
 """About 700 tables and 8 million rows. Both writers continue during each operation."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -7,9 +8,11 @@ import time
 
 import pytest
 import tomllib
+import yaml
 
 from tests.support.cluster import until
-from tests.support.workload import HTTP, SERVERS, Bulk, Prometheus, example, record
+from tests.support.traffic import Refused
+from tests.support.workload import HTTP, SERVERS, Bulk, Prometheus, example, record, write_lines
 
 # Seconds. docs/measurements.md has the usual values; these leave room for a busy machine.
 RESTART, CRASH, MOVE = 4, 12, 5
@@ -27,6 +30,26 @@ def bulk(site, prometheus):  # noqa: ARG001 (Prometheus writes too)
     bulk.fill(8_000_000)
     record("tables", sum(map(len, site.tables().values())))
     return bulk
+
+
+def test_a_forwarded_write_only_fails_with_the_check(site):
+    """This turns the check on for the other tests."""
+    site.done("site")
+    line = "typed value=%%s %d" % (time.time() * 1000)
+    site.repeat(write_lines, line % 1)
+
+    def acknowledgements(value):
+        count = 0
+        for address in map(site.cluster.sql, site.cluster.nodes):
+            with contextlib.suppress(Refused):
+                write_lines(address, line % value)
+                count += 1
+        return count
+
+    unchecked = acknowledgements('"no number"')
+    site.variables |= yaml.safe_load(example("meta_proxy_check_writes"))
+    site.done("site")
+    assert (unchecked, acknowledgements('"no number"'), acknowledgements(1)) == (2, 0, 3)
 
 
 def test_a_restart(site, bulk):

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import WARNING, Faults, Finding, named, rule
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import users
@@ -53,6 +54,7 @@ def problems(topology: Topology, values: Mapping[str, Mapping[str, Any]]) -> lis
         rules = [wrong_source, ssh_port, container_network, balancer]
         if topology.node(host):
             rules += [wrong_user, users_twice, plain_passwords, protocol_without_login, unused_clients, wrong_protocol, wrong_certificate, tls_port]
+            rules += [write_check]
             rules += [transfer_port] if topology.static else []
             # These rules import the slow library cryptography.
             rules += [future_certificate, certificate_expires, certificate_name] if values[host]["horaedb_tls_certificate"] else []
@@ -186,6 +188,14 @@ def balancer(subject: HostAccess) -> Faults:
     if access.firewall and topology.member(subject.host) and topology.meta_endpoint not in ("proxy", "direct") and not access.administrators:
         message = "the firewall would block the load balancer in horaedb_meta_endpoint."
         yield (subject.host,), message, "Add the addresses from which it connects to horaedb_cluster_administrators."
+
+
+@rule("proxy.writes")
+def write_check(subject: HostAccess) -> Faults:
+    topology = subject.topology
+    if boolean(str(subject.values.get("meta_proxy_check_writes")), strict=False) and (topology.meta_endpoint != "proxy" or len(topology.members) == 1):
+        remedy = "Use three members and set horaedb_meta_endpoint to proxy, or remove the variable."
+        yield (subject.host,), "meta_proxy_check_writes needs the proxy, which this cluster doesn't have.", remedy
 
 
 @rule("firewall.limit")

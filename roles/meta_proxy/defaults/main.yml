@@ -1,6 +1,7 @@
 ---
 # No expressions: preflight reads this file directly (plugins/plugin_utils/inventory/variables.py).
 meta_proxy_port: 12379
+meta_proxy_check_writes: false
 meta_proxy_package: haproxy
 meta_proxy_executable: /usr/sbin/haproxy
 meta_proxy_install_dir: /opt/horaedb-meta-proxy

@@ -19,6 +19,10 @@ argument_specs:
         type: int
         default: 12379
         description: Port of the proxy, on 127.0.0.1 for HoraeMeta and on 127.0.0.2 for etcd. It must be the same on all data nodes.
+      meta_proxy_check_writes:
+        type: bool
+        default: false
+        description: Report the failure of a write that HoraeDB forwards to another data node, instead of losing its rows. Needs haproxy 2.4 or newer.
       meta_proxy_package:
         type: str
         default: haproxy

@@ -7,11 +7,8 @@
     user: "{{ meta_proxy_user }}"
     group: "{{ meta_proxy_user }}"
     executable: "{{ meta_proxy_executable | normpath }}"
-    packages:
-      - name: "{{ meta_proxy_package }}"
-        provides: "{{ meta_proxy_executable | normpath }}"
-        unused_service: haproxy.service
-    configs: "{{ __meta_proxy_configs if __meta_proxy_names else __meta_proxy_configs[:1] }}"
+    packages: "{{ __meta_proxy_parts.packages + __meta_proxy_forwarding.packages | default([]) }}"
+    configs: "{{ (__meta_proxy_configs if __meta_proxy_names else __meta_proxy_configs[:1]) + __meta_proxy_forwarding.configs | default([]) }}"
     checks:
       - ["{{ meta_proxy_executable | normpath }}", -c, -f, "@dir@/haproxy.cfg"]
     unit: "{{ __meta_proxy_parts.unit | horaedb.cluster.service_unit }}"
@@ -29,7 +26,20 @@
         content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
       - name: follow_names.sh
         content: "{{ lookup('ansible.builtin.template', 'follow_names.sh.j2') }}"
+    __meta_proxy_forwarding: "{{ __meta_proxy_nftables if meta_proxy_check_writes | bool else {} }}"
+    __meta_proxy_nftables:
+      packages: [{name: nftables, provides: /usr/sbin/nft}]
+      configs:
+        - name: forwarding.nft
+          content: "{{ lookup('ansible.builtin.template', 'forwarding.nft.j2') }}"
+      unit:
+        ExecStartPre: +/usr/sbin/nft --file @dir@/forwarding.nft
+        ExecStopPost: -+/usr/sbin/nft delete table ip horaedb_forwarding
     __meta_proxy_parts:
+      packages:
+        - name: "{{ meta_proxy_package }}"
+          provides: "{{ meta_proxy_executable | normpath }}"
+          unused_service: haproxy.service
       unit:
         description: haproxy in front of HoraeMeta
         user: "{{ meta_proxy_user }}"
@@ -40,6 +50,7 @@
         log: *log
         limit_nofile: "{{ meta_proxy_limit_nofile | int }}"
         private_users: "{{ meta_proxy_private_users | bool }}"
+        extra: "{{ __meta_proxy_forwarding.unit | default({}) }}"
       files:
         name: horaedb-meta-proxy
         user: "{{ meta_proxy_user }}"

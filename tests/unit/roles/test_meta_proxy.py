@@ -35,10 +35,10 @@ print("signalled" if signal.sigpending() else "untouched")
 
 def render(template: str, names: Sequence[str] = ()) -> str:
     environment = Environment(trim_blocks=True, keep_trailing_newline=True)
-    environment.filters.update(from_json=json.loads, quote=shlex.quote)
+    environment.filters.update(from_json=json.loads, quote=shlex.quote, bool=bool)
     topology = json.dumps(good().to_dict())
     variables = {"meta_proxy_port": 12379, "__meta_proxy_names": names, "__meta_proxy_metrics_ports": [12391], "lookup": lambda *_terms: topology}
-    return environment.from_string((TEMPLATES / template).read_text()).render(variables)
+    return environment.from_string((TEMPLATES / template).read_text()).render(variables, meta_proxy_check_writes=True)
 
 
 def test_each_section_has_a_unique_name() -> None:

@@ -10,6 +10,9 @@ horaemeta_default_cluster_shard_total: 8
 # Tables that clients create delete their rows at this age. Without it, after 7 days: docs/clients.md
 horaedb_retention: 90d
 
+# Without this, HoraeDB loses writes that it forwards to a starting data node. Not for Debian 11 or a single member: docs/clients.md
+meta_proxy_check_writes: true
+
 # Each table has one copy. With these two, the data nodes save it every 5 minutes: docs/backup.md
 # horaedb_backup_repository: /mnt/backups
 # horaedb_backup_password: take-this-from-a-vault

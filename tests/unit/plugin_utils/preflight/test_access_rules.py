@@ -41,6 +41,8 @@ def findings(variables, on_db2=None):
     ("variables", "expected", "words"),
     [
         ({}, {}, ()),
+        ({"meta_proxy_check_writes": True}, {}, ()),
+        ({"meta_proxy_check_writes": True, "horaedb_meta_endpoint": "direct"}, {"proxy.writes": DB}, ["meta_proxy_check_writes"]),
         ({**FIREWALL, **TLS, "horaedb_users": {"app": {"password": "canary, ä: x"}}, "horaedb_clients": ["192.0.2.0/24", "2001:db8::1"]}, {}, ()),
         ({**HTTP_ONLY, "horaedb_users": {"a,b": "canary"}}, {"users.value": DB}, ["'a,...'", "comma"]),
         ({**HTTP_ONLY, "horaedb_users": {"app:canary": None}}, {"users.value": DB}, ["'app:...'", "colon"]),
