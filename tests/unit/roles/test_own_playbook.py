@@ -24,6 +24,7 @@ ACCEPTED = {
     **dict.fromkeys(("horaemeta_checksum", "horaedb_checksum"), CHECKSUM),
     **dict.fromkeys(("horaemeta_image_binary", "horaedb_image_binary"), "/bin/other"),
     "horaedb_users": {"app": "an-example-password"},
+    "meta_proxy_check_writes": True,
 }
 REFUSED = {
     "horaedb_data_keeper_enabled": False,
