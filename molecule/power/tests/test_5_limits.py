@@ -119,6 +119,7 @@ def test_a_kill_for_memory_is_named_and_more_memory_ends_it(node):
 
 
 def test_a_table_accepts_writes_after_a_failure_of_its_storage(node):
+    node.done("site", horaedb_wal_limit_mib=4)
     bulk = Bulk(Once(node), "failing", tables=1)
     bulk.fill(5000)
     sql(node.rows.address, "ALTER TABLE failing0 MODIFY SETTING write_buffer_size='32MB'", 30)
