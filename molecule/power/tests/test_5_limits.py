@@ -126,6 +126,7 @@ def test_a_table_accepts_writes_after_a_failure_of_its_storage(node):
     node.rows.flush()
     node.host.check_output("chmod a-w /var/lib/horaedb/store/0/*")
     bulk.fill(150_000)
+    until(lambda: None if node.operator.run("status", groups=node.groups).rc else "the keeper hasn't tried to flush", 30)
     node.refused("status", "can't flush 1 tables, such as failing0")
     node.refused("site", "couldn't flush", "failing0")
     node.host.check_output("chmod u+w /var/lib/horaedb/store/0/*")
