@@ -21,6 +21,7 @@ MINUTES = 15
 
 @pytest.fixture(scope="module")
 def bulk(site):
+    site.variables["meta_proxy_check_writes"] = True
     site.done("site")
     Prometheus(site)
     bulk = Bulk(site)
