@@ -50,6 +50,10 @@ def test_a_forwarded_write_only_fails_with_the_check(site):
     site.variables |= yaml.safe_load(example("meta_proxy_check_writes"))
     site.done("site")
     assert (unchecked, acknowledgements('"no number"'), acknowledgements(1)) == (2, 0, 3)
+    for host in site.cluster.nodes:
+        site.machines.on(host).check_output("systemctl start nftables && systemctl reload nftables && systemctl stop nftables")
+    until(lambda: None if acknowledgements(1) == 3 else "a write fails", 30)
+    assert acknowledgements('"no number"') == 0
 
 
 def test_a_restart(site, bulk):
@@ -63,6 +67,7 @@ def test_a_run_without_changes_flushes_nothing(site, bulk):  # noqa: ARG001 (the
         return [line for host in site.cluster.nodes for line in HTTP.open("http://%s/metrics" % site.cluster.sql(host)) if b"table_flush_sst_num_count" in line]
 
     before, run = flushes(), site.done("site")
+    record("seconds of site.yml without changes, and of status.yml", (round(run.seconds), round(site.done("status").seconds)))
     assert run.changed == 0 and before and flushes() == before
 
 

@@ -194,7 +194,7 @@ def _service_steps(desired: Desired, host_state: ServiceFacts, state: str, force
     enable = [] if service.enabled else [Step(StepKind.ENABLE, "enable %s" % desired.layout.service)]
     reload = [Step(StepKind.RELOAD, "reload systemd")]
     ready = [Step(StepKind.WAIT_UNTIL_READY, "wait until %s is ready" % desired.name), Step(StepKind.MAKE_CURRENT, "make %s current" % generation)]
-    drop_ins = [damage for damage in host_state.outside if damage.name.startswith(desired.layout.unit + ".d/")]
+    drop_ins = [damage for damage in host_state.outside if ".service.d/" in damage.name]
     in_place = switch + enable + (reload if switch or enable or drop_ins else [])
 
     if state == ATTACHED and (not service.up or is_stale(desired, host_state)):

@@ -12,7 +12,7 @@
     checks:
       - ["{{ meta_proxy_executable | normpath }}", -c, -f, "@dir@/haproxy.cfg"]
     unit: "{{ __meta_proxy_parts.unit | horaedb.cluster.service_unit }}"
-    files: "{{ __meta_proxy_parts.files | horaedb.cluster.host_files }}"
+    files: "{{ __meta_proxy_parts.files | horaedb.cluster.host_files + __meta_proxy_forwarding.files | default([]) }}"
     ports: "{{ [meta_proxy_port | int] + __meta_proxy_metrics_ports }}"
     ready: "{{ __meta_proxy_parts.ready[__meta_proxy_ready | default('leader')] }}"
     ready_timeout: "{{ meta_proxy_ready_timeout | int }}"
@@ -32,6 +32,9 @@
       configs:
         - name: forwarding.nft
           content: "{{ lookup('ansible.builtin.template', 'forwarding.nft.j2') }}"
+      files:
+        - path: /etc/systemd/system/nftables.service.d/horaedb-forwarding.conf
+          content: "{{ lookup('ansible.builtin.template', 'forwarding.conf.j2') }}"
       unit:
         ExecStartPre: +/usr/sbin/nft --file @dir@/forwarding.nft
         ExecStopPost: -+/usr/sbin/nft delete table ip horaedb_forwarding
