@@ -66,7 +66,7 @@
       rescue: *release_lock
 
 - name: Remove the firewall rules
-  hosts: "{{ ['horaedb_with_access_rules'] | select('in', groups) }}"
+  hosts: horaemeta:horaedb
   <<: *connection
   any_errors_fatal: true
   tasks:

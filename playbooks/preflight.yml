@@ -19,7 +19,8 @@
       ansible.builtin.import_role: {name: horaedb.cluster.preflight, tasks_from: validate}
       check_mode: true
     - name: Test remote storage
-      ansible.builtin.include_role: {name: horaedb.cluster.preflight, tasks_from: validate_storage, apply: {check_mode: true}}
+      ansible.builtin.include_role: {name: horaedb.cluster.preflight, tasks_from: test_hosts, apply: {check_mode: true}}
+      vars: {__preflight_tests: [storage]}
       when: preflight_result.remote | length > 0
     - name: Fix the settings of the hosts
       ansible.builtin.raw: timedatectl set-ntp true; clock=$?; echo madvise >/sys/kernel/mm/transparent_hugepage/enabled && exit $clock

@@ -1,5 +1,5 @@
 ---
-# Restores shards on the inventory's data nodes: those of a dead node, all on new hosts, or some as of an earlier time. docs/backup.md
+# Restores shards on the inventory's data nodes: after the loss of a node or of all hosts, or as of an earlier time. docs/backup.md
 - name: Run preflight and acquire the operation lock
   ansible.builtin.import_playbook: steps/preflight_and_lock.yml
   vars: {preflight_recover: true}

@@ -80,7 +80,7 @@
 
         - name: Remove the firewall rules
           ansible.builtin.include_role: {name: horaedb.cluster.access, tasks_from: remove}
-          when: "'horaedb_with_access_rules' in group_names and 'horaemeta' not in group_names"
+          when: "'horaemeta' not in group_names"
 
         - name: Record the end of its downtime
           horaedb.cluster.node_downtime: {topology: "{{ preflight_result.topology_json }}", host: "{{ inventory_hostname }}", state: ended}

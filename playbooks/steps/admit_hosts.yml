@@ -1,5 +1,5 @@
 ---
-# Preflight selects the hosts if the cluster uses a firewall, SELinux or HTTPS.
+# Preflight selects the hosts if the cluster uses SELinux or HTTPS, or if its firewall rules may change.
 - name: Admit the hosts of the cluster
   hosts: "{{ ['horaedb_with_access_rules'] | select('in', groups) }}"
   gather_facts: false
@@ -7,6 +7,7 @@
   become_method: "{{ lookup('horaedb.cluster.run', 'keyword', 'become_method') }}"
   remote_user: "{{ lookup('horaedb.cluster.run', 'keyword', 'remote_user') }}"
   any_errors_fatal: true
+  vars: {__access_has_current_rules: "{{ preflight_result.has_current_rules }}"}
   tasks:
     - name: Admit the hosts
       block:

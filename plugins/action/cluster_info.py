@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Read the cluster from the host of the task without the overhead of a module."""
+"""Run the module cluster_info, and add its result as text."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import reading
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import table
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document import document
 
@@ -26,7 +25,7 @@ class ActionModule(ActionBase):
         if self._task.async_val:
             return dict(result, **self._execute_module(task_vars=task_vars, wrap_async=not self._connection.has_native_async))
         _validation, args = self.validate_argument_spec(options.READ_ARGUMENTS)
-        info = reading.read_cluster(self, args, task_vars or {})
+        info = self._execute_module(task_vars=task_vars)
         if "observation" in info:
             now = journal.now()
             info["lines"] = table.lines(document(options.topology_of(args), info, {}, now), now)

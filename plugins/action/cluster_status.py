@@ -14,7 +14,6 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.api import options
 from ansible_collections.horaedb.cluster.plugins.module_utils.common import atomic_write
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import journal
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import reading
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status import alerts, table
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.document import document
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.status.host_answers import collect_answers
@@ -39,7 +38,7 @@ class ActionModule(ActionBase):
             return dict(result, failed=True, msg=str(error))
         survey = collect_answers(topology, variables["hostvars"], variables["ansible_play_hosts_all"], args["looked"])
         request = {"topology": survey.in_use.to_dict(), "request_timeout": args["request_timeout"], "settle": SETTLE, "journal": SHOWN}
-        info = reading.read_cluster(self, request, variables)
+        info = self._execute_module("horaedb.cluster.cluster_info", request, task_vars=variables)
         if "observation" not in info:
             return dict(result, **info)
         now = journal.now()

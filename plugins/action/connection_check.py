@@ -10,10 +10,10 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import connections
-from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.interpreter import python_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.output import NoOutput, framed, output_of
 
 
@@ -34,7 +34,7 @@ class ActionModule(ActionBase):
             }
         )
         topology, host = Topology.from_dict(args["topology"]), args["host"]
-        self._python = python_of(self, task_vars or {})
+        self._python = self._interpreter(task_vars or {})
         try:
             if args["state"] == "listening":
                 return dict(result, changed=False, **self._listen(topology, host, args["callers"]))
@@ -47,6 +47,14 @@ class ActionModule(ActionBase):
             return dict(result, failed=True, msg="the connection test didn't run on %s: %s. %s" % (host, error, error.remedy))
         except ValueError as error:
             return dict(result, failed=True, msg="the connection test failed on %s: %s" % (host, error))
+
+    def _interpreter(self, variables: Mapping[str, Any]) -> str:
+        """Return the configured interpreter, or python3, because a search would need another command."""
+        try:
+            python = str(self._templar.template(variables.get("ansible_python_interpreter")) or "auto")
+        except AnsibleError:
+            python = "auto"
+        return "python3" if python.startswith("auto") else python
 
     def _listen(self, topology: Topology, host: str, callers: list[str]) -> dict[str, Any]:
         output = self._output_of(connections.listen_command(self._python, topology, host, callers))

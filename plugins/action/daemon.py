@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import pathlib
+import posixpath
 import shlex
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Tuple
 
@@ -21,6 +22,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service import opt
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import spec
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.plan import INSTALLING
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import Refused
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.compression import compress_once, is_compressing
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.container_image import HostImage, host_image, packages_of
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.artifacts.controller_settings import (
@@ -170,7 +172,7 @@ class ActionModule(ActionBase):
         if folder == upload.fallback:
             self._cleanup.callback(self._shell, upload.remove_script())
             self._shell(upload.create_script())
-        remote = self._connection._shell.join_path(folder, name)
+        remote = posixpath.join(folder, name)
         try:
             self._transfer_file(str(local), remote)
         except AnsibleConnectionFailure:
@@ -183,7 +185,7 @@ class ActionModule(ActionBase):
 
     def _upload(self, args: Dict[str, Any]) -> Upload:
         options = ArgumentSpecValidator(service_options.argument_spec()).validate(plain(args)).validated_parameters
-        return Upload(self._connection._shell.tmpdir or self._make_tmp_path(), spec.root_of(options), options["space"])
+        return Upload(ansible_internals.remote_tmp(self._connection) or self._make_tmp_path(), spec.root_of(options), options["space"])
 
     def _shell(self, script: str) -> str:
         return str(output.output_of(self._low_level_execute_command(output.framed(script), executable="/bin/sh")))

@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import gc
-import importlib
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -17,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.horaedb.cluster.plugins.action.show import preflight_refusal
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall.places import NFT
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import report
+from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.service import container
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS as ACCESS_DEFAULTS
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access
@@ -26,26 +25,16 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variable
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import starts_own_playbook
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook import record
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import (
+    current_rules,
     host_rules,
     host_script,
     host_state,
     placement_rules,
+    recorded_variables,
     run_rules,
 )
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote import output
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.remote.packages import FIREWALL_PACKAGE
-
-# Files that later tasks import, directly or through a lookup or filter.
-LATER_IMPORTS = (
-    *("module_utils.recovery.member_data", "plugin_utils.operation.backup_state", "plugin_utils.render.systemd_unit"),
-    *("plugin_utils.preflight." + name for name in ("argument_specs", "artifact_rules", "access_rules", "assignment_rules", "hook_rules", "inventory_rules")),
-    "plugin_utils.preflight.backup_rules",
-)
-# Ansible loads an action in its main process, before it forks a worker for each task and host. Otherwise each worker would compile these files for itself.
-for name in LATER_IMPORTS:
-    importlib.import_module("ansible_collections.horaedb.cluster.plugins." + name)
-# The garbage collectors of the workers would read, and thereby copy, all pages of the main process.
-gc.freeze()
 
 
 def _packages(daemons: Sequence[Mapping[str, Any]], several_members: bool, access: Access) -> list[tuple[str, str]]:
@@ -72,6 +61,7 @@ class ActionModule(ActionBase):
             {
                 **HOSTS,
                 "host": {"type": "str"},
+                "topology": {"type": "dict"},
                 "packages": {"type": "bool", "default": False},
             }
         )
@@ -99,6 +89,8 @@ class ActionModule(ActionBase):
             links = placement_rules.directories(topology)
             script = host_script.script(python, member_paths, node_paths, placement_rules.data_and_logs(topology), packages, links)
             script += host_script.folders_script(topology, host) + "".join(map(host_script.sizing_script, topology.nodes))
+            if access.firewall and args["topology"]:
+                script += current_rules.script(python, Topology.from_dict(args["topology"]), host)
             # Standard input prevents a terminal, as for every module with pipelining. sudo must work without one.
             in_data = b"\n" if self._connection.is_pipelining_enabled() else None
             command_result = self._low_level_execute_command(output.framed(script + record.SCRIPT), executable="/bin/sh", in_data=in_data)
@@ -113,8 +105,6 @@ class ActionModule(ActionBase):
             return dict(result, failed=True, msg=report(host_rules.no_shell(host, str(error), error.remedy)))
         state, entries = host_state.parse(host, stdout), record.parse(stdout)
         if entries or not starts_own_playbook():
-            from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import recorded_variables
-
             result.update(recorded_variables.compare(self._task, variables, host, ["horaemeta"] * len(members) + ["horaedb"] * len(nodes), entries))
             state = replace(state, lacking_variables=result.pop("lacking_variables"))
         # The results of takeover.yml's examination.

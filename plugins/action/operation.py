@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.horaedb.cluster.plugins.module_utils.health.observation import Observation
 from ansible_collections.horaedb.cluster.plugins.module_utils.records.journal import Operation
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import with_current_names
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.operation.controller_run import is_over, this_run
@@ -63,3 +64,14 @@ def acquire_lock(module: Module, options: Mapping[str, Any], take_over: Sequence
             return dict(result, warnings=[*result.get("warnings", ()), *messages]) if messages else result
         ids.append(holder.id)
         messages.append("%s was interrupted, and its process is gone: its lock is taken over" % holder)
+
+
+def drop_lock(module: Module, lock: Mapping[str, Any]) -> None:
+    """Release the lock without a journal entry, because a refused run has changed nothing. `lock`: the result of acquire_lock."""
+    if lock.get("failed") or not lock.get("operation"):
+        return
+    options = {"state": "dropped", "topology": lock["topology"], "operation": lock["operation"]}
+    if Observation.from_dict(lock["observation"]).silent:
+        # The lock is a file on the host. If a firewall drops packets, the default timeout costs 2 s for each member.
+        options["request_timeout"] = 0.3
+    module(module_args=options)

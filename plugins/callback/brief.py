@@ -34,6 +34,7 @@ from typing import Any
 from ansible import constants
 from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback import default
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 
 
 class CallbackModule(default.CallbackModule):
@@ -66,7 +67,7 @@ class CallbackModule(default.CallbackModule):
         if self._display.verbosity or ignore_errors or "msg" not in result.result or {"rc", "results", "module_stderr"} & set(result.result):
             super().v2_runner_on_failed(result, ignore_errors)
             return
-        if self._last_task_banner != result.task._uuid:
+        if self._last_task_banner != ansible_internals.task_id(result.task):
             self._print_task_banner(result.task)
         self._handle_warnings(result.result)
         message = "fatal: [%s]: %s" % (self.host_label(result), result.result["msg"])

@@ -72,6 +72,7 @@ from typing import Any
 
 from ansible import context
 from ansible.plugins.callback import CallbackBase
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 
 SUPPORT = "horaedb.cluster.support"
 STATUS = "horaedb.cluster.status"
@@ -100,10 +101,10 @@ class CallbackModule(CallbackBase):
             threading.Thread(target=self._report_progress, args=(self.get_option("every"),), daemon=True).start()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        self._running_tasks[host.get_name(), task._uuid] = (time.monotonic(), task.get_name())
+        self._running_tasks[host.get_name(), ansible_internals.task_id(task)] = (time.monotonic(), task.get_name())
 
     def _ended(self, result: Any) -> None:
-        self._running_tasks.pop((result.host.get_name(), result.task._uuid), None)
+        self._running_tasks.pop((result.host.get_name(), ansible_internals.task_id(result.task)), None)
 
     v2_runner_on_ok = v2_runner_on_skipped = v2_runner_on_unreachable = _ended
 

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import role_results
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.role_results import checked_topology, daemons_in_use, roll_order
@@ -210,7 +211,8 @@ def cluster_groups(hosts: list[str], hostvars: Any) -> dict[str, str]:
     from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import report
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.preflight import playbook_rules
 
-    clusters = playbook_rules.clusters_of({host: hostvars[host] for host in hosts}, hostvars._variable_manager._inventory.get_groups_dict())
+    inventory = ansible_internals.inventory(ansible_internals.variable_manager(hostvars))
+    clusters = playbook_rules.clusters_of({host: hostvars[host] for host in hosts}, inventory.get_groups_dict())
     members, nodes = next(iter(clusters), ("horaemeta", "horaedb"))
     findings = list(playbook_rules.several_clusters(clusters))
     return {"members": members, "nodes": nodes, "refusal": report(findings) if findings else ""}
@@ -249,7 +251,7 @@ def unread_inventory(hostvars: Any) -> str:
     """Return the inventory files that Ansible can't read, each with its remedy. Empty if there are none."""
     from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import sources
 
-    files = sources.unread_files(hostvars._variable_manager._inventory)
+    files = sources.unread_files(ansible_internals.inventory(ansible_internals.variable_manager(hostvars)))
     return " ".join("Ansible can't read %s. %s" % (file, sources.remedy(file)) for file in files)
 
 

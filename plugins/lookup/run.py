@@ -35,6 +35,7 @@ notes:
   - C(drop_in DAEMON) - The drop-in that protects the daemon's data.
   - C(excluded_hosts IS_RUNNING) - The running or the stopped hosts outside of this run.
   - C(excluded_running_hosts) - The hosts outside of this run with at least one running daemon.
+  - C(failed_connections) - The results of the connection test, if it failed.
   - C(has_local_shards) - Whether single shards can be restored.
   - C(has_proxies) - Whether the data nodes reach HoraeMeta through haproxy.
   - C(is_unchanged) - Whether this run has changed nothing on a running cluster.
@@ -49,6 +50,7 @@ notes:
   - C(moves) - The hosts to move, with their groups for C(add_host).
   - C(newest_snapshot) - The snapshot of this run with the highest revision.
   - C(node) - This host's data node in the topology.
+  - C(optional_steps REPAIRING) - The hosts for the optional plays, with their groups for C(add_host).
   - C(pending_changes) - One sentence for each stopped or changed daemon on this host.
   - C(restarted_nodes) - The data nodes that this run restarts.
   - C(restarts) - The hosts to restart, with their groups for C(add_host).

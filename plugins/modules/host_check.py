@@ -16,6 +16,7 @@ description:
 author: the horaedb.cluster authors (@horaedb)
 extends_documentation_fragment: [horaedb.cluster.hosts, horaedb.cluster.internal]
 options:
+  topology: {description: "The cluster model, to read the state of the firewall too.", type: dict, version_added: 0.7.0}
   host: {description: "Inventory host to check, if the task is delegated to it.", type: str}
   packages: {description: Whether to check that the packages which the roles install on this host are installed or available., type: bool, default: false}
 """

@@ -11,6 +11,8 @@ module: topology_check
 short_description: Validates the inventory and the running cluster
 version_added: 0.1.0
 description:
+  - Refuses a DEFAULT_CLUSTER_NODE_COUNT that differs from the number of data nodes. With a higher count HoraeMeta never assigns the shards, and with a lower
+    count some data nodes get none. The variable is C(horaemeta_default_cluster_node_count).
   - Builds a model of the cluster from the variables of all its hosts, validates it, and compares it with the running cluster. Reports all
     findings at once, each with its rule, its hosts, the conflicting values and the variable to change.
   - It doesn't check the hosts' disks and connections. The playbook C(horaedb.cluster.preflight) does.
@@ -78,6 +80,23 @@ seealso:
 """
 
 EXAMPLES = r"""
+- name: Check DEFAULT_CLUSTER_NODE_COUNT without a connection
+  hosts: horaemeta[0]
+  gather_facts: false
+  vars:
+    horaemeta_environment:
+      DEFAULT_CLUSTER_NODE_COUNT: "{{ groups['horaedb'] | length + 1 }}"
+  tasks:
+    - name: Expect a refusal, because the count is too high
+      horaedb.cluster.topology_check:
+        live: false
+      register: counted
+      failed_when: counted is succeeded
+
+    - name: Show the conflict and its remedy
+      ansible.builtin.debug:
+        var: counted.msg
+
 - name: Compare the inventory with the running cluster
   hosts: horaemeta[0]
   gather_facts: false
@@ -209,6 +228,7 @@ away: {description: Internal. Hosts of RV(down) whose members aren't part of thi
 former_owners: {description: Internal. Data nodes that gave shards away and need a restart., returned: always, type: list, elements: str}
 start_over: {description: "Internal. The data directories by host, if the cluster has to be recreated.", returned: with O(live), type: dict}
 access: {description: Internal. The work for the role C(horaedb.cluster.access)., returned: with O(live), type: dict}
+has_current_rules: {description: Internal. All hosts have their firewall rules., returned: with O(live), type: bool}
 monitoring: {description: Internal. The work for the role C(horaedb.cluster.monitoring)., returned: when nothing is refused, type: dict}
 monitored: {description: Internal. Hosts that have or need exporters., returned: with O(live), type: list, elements: str}
 backed_up: {description: Internal. Data nodes that have or need backup timers., returned: with O(live), type: list, elements: str}

@@ -20,7 +20,7 @@ ORDER = {
         *("errors", "common model", "api", "records storage datafiles", "health", "leadership scheduling"),
         *("repair verification service recovery", "rebalance takeover", "backup", "procedures firewall"),
     ),
-    CONTROLLER: ("schema", "render service remote", "inventory", "operation playbook", "artifacts", "preflight", "adopt bundle status"),
+    CONTROLLER: ("schema ansible_internals", "render service remote", "inventory", "operation playbook", "artifacts", "preflight", "adopt bundle status"),
 }
 LAYERS = {"%s.%s" % (side, name): (side, height) for side, entries in ORDER.items() for height, names in enumerate(entries) for name in names.split()}
 

@@ -5,8 +5,3 @@ def test_a_run_without_changes_sends_no_daemon(operator):
     run = operator.deploy()
     assert run.changed == 0 and run.output.count("\nSuccess: ") == 1, run.output
     assert run.executions and [host for host, module in run.executions if module == "horaedb.cluster.daemon"] == []
-
-
-def test_the_status_only_needs_a_module_for_the_files(operator):
-    run = operator.run(path="playbooks/status.yml", horaedb_cluster_status_fail="never")
-    assert run.rc == 0 and {module for _host, module in run.executions} == {"horaedb.cluster.data_check"}, (run.executions, run.output)

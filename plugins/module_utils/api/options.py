@@ -16,7 +16,7 @@ ARGUMENTS: Dict[str, Dict[str, Any]] = {
     "topology": {"type": "dict", "required": True},
     "request_timeout": {"type": "float", "default": REQUEST_TIMEOUT},
 }
-# Options of the module cluster_info, documented there. plugin_utils/remote/reading.py uses them too.
+# Options of the module cluster_info, documented there.
 READ_ARGUMENTS: Dict[str, Dict[str, Any]] = {**ARGUMENTS, "settle": {"type": "float", "default": 0}, "journal": {"type": "int", "default": 0}}
 # Documented in doc_fragments/clock.py, read by journal.clock().
 CLOCK: Dict[str, Dict[str, Any]] = {"now": {"type": "str"}}

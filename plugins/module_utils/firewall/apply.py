@@ -33,6 +33,9 @@ class Record:
     listing: str
     firewalls: Sequence[str]
 
+    def text(self) -> str:
+        return json.dumps({**self.ruleset.to_dict(), "listing": self.listing, "firewalls": self.firewalls}, indent=1, sort_keys=True)
+
 
 def apply_rules(changes: Changes, options: Mapping[str, Any]) -> Dict[str, Any]:
     """Apply the options of the module `firewall` and return its result. Raises FirewallFailed."""
@@ -145,7 +148,7 @@ def read_record(changes: Changes) -> Record:
 def write_record(changes: Changes, record: Record, own_addresses: Sequence[str] = ()) -> None:
     """Write the record last, so that the run after an interruption loads the rules again."""
     texts = {OWN_ADDRESSES: " ".join(own_addresses) + "\n"} if own_addresses else {}
-    texts[RECORD] = json.dumps({**record.ruleset.to_dict(), "listing": record.listing, "firewalls": record.firewalls}, indent=1, sort_keys=True)
+    texts[RECORD] = record.text()
     for path, text in texts.items():
         if changes.read(path) != text:
             changes.steps.append("write " + path)

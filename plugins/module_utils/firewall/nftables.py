@@ -18,6 +18,8 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.service.host impor
 
 SERVICE = "horaedb-firewall.service"
 UNIT_PATH = "/etc/systemd/system/" + SERVICE
+SHOW_STATE = ["systemctl", "show", "--value", "--property=ActiveState,UnitFileState,NeedDaemonReload", SERVICE]
+GOOD_STATE = ["active", "enabled", "no"]
 _LOAD = {"load": "%s -f %s" % (NFT, RULES)}
 UNIT = """\
 [Unit]
@@ -73,8 +75,8 @@ def install(changes: Changes, ruleset: Ruleset, is_loaded: bool) -> None:
     """is_loaded: the kernel has the table of the last run, and that run had the same rules."""
     has_new_rules = changes.write(RULES, script(ruleset))
     has_new_unit = any([changes.write(DROP_IN_PATH, DROP_IN), changes.write(UNIT_PATH, UNIT)])
-    state = changes.host.run(["systemctl", "show", "--value", "--property=ActiveState,UnitFileState,NeedDaemonReload", SERVICE]).out.split()
-    if has_new_unit or sorted(state) != ["active", "enabled", "no"]:
+    state = changes.host.run(SHOW_STATE).out.split()
+    if has_new_unit or sorted(state) != GOOD_STATE:
         # This also reloads systemd.
         changes.run("systemctl", "reenable", "--quiet", SERVICE)
     elif is_loaded and not has_new_rules:

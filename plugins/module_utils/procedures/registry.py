@@ -56,11 +56,12 @@ def _other_procedures() -> List[Callable[..., Any]]:
         restore_shards,
     )
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.selinux import configure_selinux
+    from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.start_over import start_over
     from ansible_collections.horaedb.cluster.plugins.module_utils.procedures.write_archive import write_archive
 
     return [
         *(take_data_node_out, take_member_out, return_member, return_data_node),
-        *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member),
+        *(move_data_node, move_member, copy_while_running, copy_the_rest, join_member, start_over),
         *(plan_repair, restart_for_repair, restore_shards, read_logged_tables, list_newer_tables),
         *(check_loss, check_restore, write_archive, reconcile_tables, create_account, remove_data, remove_kept_files, configure_selinux),
         *(rebalance.check_request, rebalance.measure_shards, rebalance.plan_moves, rebalance.find_programs, rebalance.assert_empty),

@@ -83,7 +83,7 @@ class ImageProgram:
         def pull() -> str:
             # A digest only replaces the last one after its pull, which may hit a rate limit.
             digest = self.client.digest(self.reference)
-            replace(self, reference=self.reference.at(digest))._program()
+            replace(self, reference=self.reference.at(digest))._program()  # noqa: SLF001 (the same class)
             return digest
 
         return cache.once_in_a_run(self.cache, self.run, str(self.reference), pull)

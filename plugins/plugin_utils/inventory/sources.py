@@ -15,6 +15,7 @@ from collections.abc import Collection, Iterator, Mapping
 from ansible import constants
 from ansible.inventory.manager import IGNORED, InventoryManager
 from ansible.utils.path import unfrackpath
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 
 # The default inventory may be missing.
 _DEFAULT = "/etc/ansible/hosts"
@@ -25,9 +26,9 @@ _BYTE_ORDER_MARKS = (b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff")
 
 def unread_files(inventory: InventoryManager) -> list[str]:
     """Return the inventory files that Ansible couldn't read completely. Their hosts or variables are missing from the run."""
-    processed = set(inventory._inventory.processed_sources)
+    processed = ansible_internals.processed_sources(inventory)
     # Ansible stores absolute paths.
-    sources = [source if "," in source else unfrackpath(source, follow=False) for source in inventory._sources if source]
+    sources = [source if "," in source else unfrackpath(source, follow=False) for source in ansible_internals.sources(inventory)]
     files = [file for source in sources for file in _files(source)]
     # If an INI file begins with a host, the byte order mark becomes part of its name.
     misnamed = [host.vars.get("inventory_file") for name, host in inventory.hosts.items() if re.match("\ufeff[^#;]", name)]
@@ -78,8 +79,8 @@ def hidden_variable_files(inventory: InventoryManager, names: Mapping[str, Colle
     `names`: the groups under "group_vars", the hosts under "host_vars".
     """
     extensions = ("", *constants.YAML_FILENAME_EXTENSIONS)
-    folders = [source if os.path.isdir(source) else os.path.dirname(source) for source in inventory._sources if source and "," not in source]
-    for folder, kind in itertools.product(sorted({*folders, inventory._loader.get_basedir()}), names):
+    folders = [source if os.path.isdir(source) else os.path.dirname(source) for source in ansible_internals.sources(inventory) if "," not in source]
+    for folder, kind in itertools.product(sorted({*folders, ansible_internals.loader(inventory).get_basedir()}), names):
         folder = os.path.join(folder, kind)
         similar: dict[str, list[str]] = {}
         for file in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():

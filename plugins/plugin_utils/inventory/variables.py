@@ -25,6 +25,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.task import Task
 from ansible.template import Templar
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.renamed import with_current_names
 
@@ -72,13 +73,13 @@ class Variables:
 
     @property
     def inventory(self) -> InventoryManager:
-        inventory: InventoryManager = self._task_vars["hostvars"]._variable_manager._inventory
+        inventory: InventoryManager = ansible_internals.inventory(ansible_internals.variable_manager(self._task_vars["hostvars"]))
         return inventory
 
     @property
     def strategy(self) -> str:
         """Return the name of the play's strategy plugin."""
-        return str(self._task._parent._play.strategy)
+        return str(self._task.get_play().strategy)
 
     def hosts(self, role: str, explicit_hosts: Sequence[str] | None) -> list[str]:
         """Return the daemon's inventory hosts: `explicit_hosts`, or the group that `<role>_group` names."""
@@ -150,9 +151,9 @@ class Variables:
             raise AnsibleError("%s is not in the inventory. Correct the option members or nodes." % host)
         if host not in self._others:
             hostvars = self._task_vars["hostvars"]
-            manager = hostvars._variable_manager
+            manager = ansible_internals.variable_manager(hostvars)
             host_vars = manager.get_vars(
-                play=self._task._parent._play, host=manager._inventory.get_host(host), task=self._task, include_hostvars=False
+                play=self._task.get_play(), host=ansible_internals.inventory(manager).get_host(host), task=self._task, include_hostvars=False
             )
             self._others[host] = {**host_vars, "hostvars": hostvars}
         return self._others[host]

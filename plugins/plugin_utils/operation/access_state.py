@@ -59,6 +59,11 @@ class AccessState(RunState):
             result.update(unreached=unreached, tried=result["tried"] - len(result["unreached"]) + len(unreached))
         return results
 
+    def failed_connections(self) -> dict[str, Any]:
+        """The results of the connection test if it failed on any host; otherwise empty."""
+        results = self.connections()
+        return results if any(result["unreached"] or result["taken"] for result in results.values()) else {}
+
     def users_configs(self) -> list[dict[str, Any]]:
         """The users file for HoraeDB's generation; empty without users."""
         text = users.file_text(plain(self.value("horaedb_users", {})))

@@ -137,6 +137,19 @@ class RunState:
         results = ["horaemeta_result"] if daemon == "horaemeta" else ["horaedb_result", "meta_proxy_result", "horaedb_former_owner"]
         return role_results.roll_order(self._groups.get(daemon, []), self._hostvars, results, self.value("operation_restart_all", False))
 
+    def optional_steps(self, repairing: list[str]) -> list[dict[str, str]]:
+        """Select the hosts for the plays that only some clusters need."""
+        result, access, plan = self.preflight, self.preflight["access"], self.preflight["monitoring"]
+        servers = [*plan.get("servers", ()), (plan.get("dir") or {}).get("host")]
+        needs_access = access["selinux"] or access["https"] or (access["firewall"] and not result["has_current_rules"])
+        return _selection(
+            horaedb_with_access_rules=self.hosts if needs_access else [],
+            horaedb_monitored=[*result["monitored"], *filter(None, servers)] if result["monitored"] else [],
+            horaedb_backed_up=result["backed_up"],
+            horaedb_to_plan_repair=repairing,
+            horaedb_with_moving_shards=self.hosts if result["topology"]["topology_type"] == "dynamic" else [],
+        )
+
     def restarts(self) -> list[dict[str, str]]:
         """Select the daemons to restart, the members that close their former client port afterwards, and the host that records a new node count."""
         topology = json.loads(self.topology())

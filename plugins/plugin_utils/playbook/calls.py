@@ -17,7 +17,7 @@ from ansible.playbook import Playbook
 from ansible.playbook.block import Block
 from ansible.playbook.role_include import IncludeRole
 from ansible.template import Templar
-from ansible.utils.collection_loader._collection_finder import _get_collection_playbook_path
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 
 # The first task of each role sets this variable to the role's name.
 ROLE = "__preflight_caller"
@@ -36,17 +36,18 @@ class Call:
 
     def variables(self, manager: Any, host: Any) -> dict[str, Any]:
         """Return the variables that Ansible's precedence gives this call on a host."""
-        current_folder = manager._loader.get_basedir()
-        manager._loader.set_basedir(self.folder)
+        loader = ansible_internals.loader(manager)
+        current_folder = loader.get_basedir()
+        loader.set_basedir(self.folder)
         try:
             return dict(manager.get_vars(play=self.play, host=host, task=self.task))
         finally:
-            manager._loader.set_basedir(current_folder)
+            loader.set_basedir(current_folder)
 
     def play_hosts(self, manager: Any) -> list[str]:
         """Return the hosts of the play, including the hosts that --limit or `serial` leaves out."""
-        pattern = Templar(loader=manager._loader, variables=manager.get_vars(play=self.play)).template(self.play.hosts)
-        return [host.name for host in manager._inventory.get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)]
+        pattern = Templar(loader=ansible_internals.loader(manager), variables=manager.get_vars(play=self.play)).template(self.play.hosts)
+        return [host.name for host in ansible_internals.inventory(manager).get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)]
 
     def find_program(self, source: Any) -> Any:
         """Return the absolute path of a program beside the playbook or in a wrapper role, because imported playbooks don't search there."""
@@ -59,30 +60,28 @@ class Call:
 
     def is_enabled(self, templar: Any) -> bool:
         """Evaluate `when` of the role and of everything around it. Raises AnsibleError."""
-        conditions, parent = [], self.task
-        while parent is not None:
-            conditions += parent.when
-            parent = parent._parent
+        conditions = [condition for part in ansible_internals.with_parents(self.task) for condition in part.when]
         return all(map(templar.evaluate_conditional, reversed(conditions)))
 
 
 def running_call(task: Any, task_vars: Mapping[str, Any], loader: Any) -> Call:
-    return Call(str(task_vars[ROLE]), task, task._parent._play, loader.get_basedir())
+    return Call(str(task_vars[ROLE]), task, task.get_play(), loader.get_basedir())
 
 
 def predicted_calls(manager: Any) -> Iterator[Call]:
     """Yield the calls in the playbooks of the command line. Calls in `include_tasks`, in loops or with computed names can't be predicted."""
-    current_folder = manager._loader.get_basedir()
+    loader = ansible_internals.loader(manager)
+    current_folder = loader.get_basedir()
     for name in context.CLIARGS.get("args") or ():
-        path = (_get_collection_playbook_path(name) or (name, name))[1]
+        path = ansible_internals.playbook_path(name)
         # A pipe can't be read again.
-        for play in Playbook.load(path, variable_manager=manager, loader=manager._loader).get_plays() if os.path.isfile(path) else ():
-            folder = play._included_path or os.path.dirname(os.path.abspath(path))
-            manager._loader.set_basedir(folder)
+        for play in Playbook.load(path, variable_manager=manager, loader=loader).get_plays() if os.path.isfile(path) else ():
+            folder = ansible_internals.imported_folder(play) or os.path.dirname(os.path.abspath(path))
+            loader.set_basedir(folder)
             tasks = list(_first_tasks(play.compile(), play, manager, _MAX_INCLUDES))
-            manager._loader.set_basedir(current_folder)
+            loader.set_basedir(current_folder)
             yield from (Call(str(task.vars[ROLE]), task, play, folder) for task in tasks)
-    manager._loader.set_basedir(current_folder)
+    loader.set_basedir(current_folder)
 
 
 def _first_tasks(tasks: Iterable[Any], play: Any, manager: Any, includes_left: int) -> Iterator[Any]:
@@ -93,7 +92,7 @@ def _first_tasks(tasks: Iterable[Any], play: Any, manager: Any, includes_left: i
             yield task
         elif isinstance(task, IncludeRole) and includes_left and not (task.loop or _is_own(task)):
             try:
-                blocks, _handlers = task.get_block_list(play, manager, manager._loader)
+                blocks, _handlers = task.get_block_list(play, manager, ansible_internals.loader(manager))
             except AnsibleError:
                 # The name is computed, or Ansible reports the error when it reaches the task.
                 continue
@@ -101,4 +100,4 @@ def _first_tasks(tasks: Iterable[Any], play: Any, manager: Any, includes_left: i
 
 
 def _is_own(task: Any) -> bool:
-    return task._role is not None and task._role.get_name().startswith("horaedb.cluster.")
+    return ansible_internals.role_name(task).startswith("horaedb.cluster.")

@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.template import Templar
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory import access, monitoring
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import MEMBER_ROLES, NODE_ROLES, STATE, defaults
@@ -55,16 +56,14 @@ class HostValues:
 
     def __init__(self, manager: Any, host: str, names: Collection[str]) -> None:
         self._manager, self._names = manager, names
-        self._host = copy.copy(manager._inventory.get_host(host))
+        self._host = copy.copy(ansible_internals.inventory(manager).get_host(host))
         state = self._host.vars.get(STATE, {})
         self._host.vars = {**{name: value for name, value in self._host.vars.items() if name not in state.get("added", ())}, **state.get("replaced", {})}
         # Host variables override only defaults and group_vars. So a name that has another value on this copy was set explicitly.
         self._probe = copy.copy(self._host)
         self._probe.vars = {**self._host.vars, **dict.fromkeys(names, _UNSET)}
         self.extra = set(manager.extra_vars) & set(names)
-        bare = copy.copy(manager)
-        bare._extra_vars = {name: value for name, value in manager.extra_vars.items() if name not in names}
-        bare._vars_cache, bare._nonpersistent_fact_cache, bare.safe_basedir = {}, {}, False
+        bare = ansible_internals.inventory_only(manager, names)
         variables = bare.get_vars(host=self._host)
         self.inventory, self.unreadable = self._evaluate(variables, [name for name in names if name in variables])
         self.in_host_vars = self._explicit_names(bare.get_vars(host=self._probe))
@@ -81,7 +80,7 @@ class HostValues:
         return call.variables(self._manager, self._host)
 
     def templar(self, variables: Mapping[str, Any]) -> Any:
-        return Templar(loader=self._manager._loader, variables={**role_defaults(), **variables})
+        return Templar(loader=ansible_internals.loader(self._manager), variables={**role_defaults(), **variables})
 
     def set_by(self, call: Call) -> tuple[dict[str, Any], list[str]]:
         """Return the values that the playbook or -e sets for a call, and the names whose expressions fail now."""

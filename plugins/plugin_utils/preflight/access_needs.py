@@ -26,9 +26,12 @@ class Host:
     has_daemon: bool
 
     @property
+    def opens_other_firewall(self) -> bool:
+        return self.wanted.open_ports and ("ufw" in self.present or "firewalld" in self.present)
+
+    @property
     def needs_rules(self) -> bool:
-        has_other_firewall = "ufw" in self.present or "firewalld" in self.present
-        return bool(self.wanted.firewall) or "rules" in self.present or (self.wanted.open_ports and has_other_firewall)
+        return bool(self.wanted.firewall) or "rules" in self.present or self.opens_other_firewall
 
     @property
     def may_open_ports(self) -> bool:

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""Validate the model against the running cluster and the state of its hosts. In a module of its own, because its imports are slow."""
+"""Validate the model against the running cluster and the state of its hosts."""
 
 from __future__ import annotations
 

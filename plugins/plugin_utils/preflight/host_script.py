@@ -5,8 +5,6 @@
 """The shell script that examines a host before anything is changed there. It needs only a POSIX shell, so it can report that Python is missing.
 
 A shell command takes 10 ms per host, a module 200 ms. host_state.py reads the output.
-
-Every host has its own worker process, which imports this module. So don't import slow modules at the top.
 """
 
 from __future__ import annotations
@@ -17,6 +15,7 @@ from typing import Tuple
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.firewall import places as firewall_places
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Node, Topology
+from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.member_data import UNFINISHED
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.spec import MARK
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import places as takeover_places
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.paths import unfit_character
@@ -252,8 +251,6 @@ def script(
 
     `packages` have to be installed or available, each with a path that it provides. `links`: directories that may be links.
     """
-    from ansible_collections.horaedb.cluster.plugins.module_utils.recovery.member_data import UNFINISHED
-
     parameters = {
         "python": shlex.quote(python),
         "member": shlex.join(member_paths),

@@ -64,6 +64,8 @@ class HostState:
     # MiB: the host's memory, and the memory for which the installed HoraeDB is configured. Before 0.7.0, that is 0.
     memory: int = 0
     sized_for: Optional[int] = None
+    # The lines of current_rules.script(), by their keyword.
+    firewall: Mapping[str, str] = field(default_factory=dict)
 
     def to_dict(self) -> Dict[str, Any]:
         return dict(self.__dict__, python=list(self.python), glibc=list(self.glibc))
@@ -97,6 +99,7 @@ def parse(host: str, stdout: str) -> HostState:
         places=dict(_place(line) for line in lines if line.startswith("place ")),
         packages=dict(_package(line) for line in lines if line.startswith("package ")),
         access=access_of(stdout),
+        firewall=dict(re.findall(r"^firewall (\w+) ?(.*)", "\n".join(lines), re.MULTILINE)),
         links=dict(_link(line) for line in lines if line.startswith("link ")),
         missing_folders=missing_folders_of(stdout),
         memory=sum(_numbers(pairs.get("memory", ""))) // 1024,

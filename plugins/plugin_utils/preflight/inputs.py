@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
 """The inputs of the playbooks, for `-e` or the inventory: all variables that are not options of a single role.
 
-An argument spec without defaults. docs/generate.py writes docs/inputs.md from it.
+An argument spec without defaults. generators/generate.py writes docs/inputs.md from it.
 """
 
 from __future__ import annotations

@@ -17,6 +17,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.finding import Finding
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import DEFAULTS as ACCESS_DEFAULTS
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.access import Access
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.plain import plain
@@ -47,13 +48,14 @@ class PlaybookCheck:
 
     def __init__(self, call: Call, task_vars: Mapping[str, Any], reader: Variables) -> None:
         self._call, self._task_vars, self._hostvars = call, task_vars, task_vars["hostvars"]
-        self._manager = self._hostvars._variable_manager
+        self._manager = ansible_internals.variable_manager(self._hostvars)
+        self._inventory = ansible_internals.inventory(self._manager)
         self._group_names = {daemon: reader.group(daemon) for daemon in DAEMON_ROLES}
         self._groups = {daemon: reader.hosts(daemon, None) for daemon in DAEMON_ROLES}
         self._hosts = {
             host: HostValues(self._manager, host, [*options_of(self._daemons(host)), *_SHARED]) for hosts in self._groups.values() for host in hosts
         }
-        self._states: dict[str, Mapping[str, Any]] = {host: self._manager._inventory.get_host(host).vars.get(STATE, {}) for host in self._hosts}
+        self._states: dict[str, Mapping[str, Any]] = {host: self._inventory.get_host(host).vars.get(STATE, {}) for host in self._hosts}
         self._is_first = not any(self._states.values())
         self._reader = reader
         self.findings: list[Finding] = []
@@ -102,7 +104,7 @@ class PlaybookCheck:
         def is_enabled(host: str) -> bool:
             if call is self._call and host == self._task_vars["inventory_hostname"]:
                 return True
-            variables = call.variables(self._manager, self._manager._inventory.get_host(host))
+            variables = call.variables(self._manager, self._inventory.get_host(host))
             try:
                 return call.is_enabled(self._reader.templar(variables))
             except AnsibleError:

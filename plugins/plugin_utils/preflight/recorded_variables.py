@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.inventory.variables import STATE
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook import record
 from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook.calls import ROLE, Call
@@ -17,11 +18,11 @@ from ansible_collections.horaedb.cluster.plugins.plugin_utils.playbook.host_valu
 
 def compare(task: Any, task_vars: Mapping[str, Any], host: str, daemons: Sequence[str], entries: Mapping[str, record.Entry]) -> dict[str, Any]:
     """Return the `lacking_variables`, the `awaited_variables` that a later role may still get, and the new `variable_records` by daemon."""
-    manager = task_vars["hostvars"]._variable_manager
+    manager = ansible_internals.variable_manager(task_vars["hostvars"])
     names = {daemon: [*options_of([daemon]), *LASTING_INPUTS[daemon]] for daemon in daemons}
     host_values = HostValues(manager, host, {name for daemon in daemons for name in names[daemon]})
-    state = manager._inventory.get_host(host).vars.get(STATE, {})
-    task_values, failing = host_values.set_by(Call("", task, task._parent._play, manager._loader.get_basedir()))
+    state = ansible_internals.inventory(manager).get_host(host).vars.get(STATE, {})
+    task_values, failing = host_values.set_by(Call("", task, task.get_play(), ansible_internals.loader(manager).get_basedir()))
     decided = {name: state["values"][name] for name in state.get("decided", ())}
     caller = task_vars.get(ROLE)
     values = {**task_values, **decided} if caller else {**decided, **task_values}

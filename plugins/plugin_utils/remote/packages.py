@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.horaedb.cluster.plugins.module_utils.service.container import ENGINES
+from ansible_collections.horaedb.cluster.plugins.plugin_utils import ansible_internals
 
 FIREWALL_PACKAGE = "nftables"
 
@@ -18,20 +19,9 @@ def install_package(action: Any, name: str, task_vars: dict[str, Any]) -> dict[s
     result: dict[str, Any] = {}
     # The node exporter recommends 26 packages, some of which start services. Container engines need theirs, such as AppArmor's tools.
     is_engine = any(name == package for engine in ENGINES.values() for package, _path in engine.packages)
-    options = {"install_recommends": False} if not is_engine and action._remote_file_exists("/usr/bin/apt-get") else {}
+    options = {"install_recommends": False} if not is_engine and ansible_internals.has_remote_file(action, "/usr/bin/apt-get") else {}
     for extra in ({}, {"update_cache": True}):
-        task = action._task.copy()
-        task.args = {"name": name, "state": "present", **options, **extra}
-        package = action._shared_loader_obj.action_loader.get(
-            "ansible.builtin.package",
-            task=task,
-            connection=action._connection,
-            play_context=action._play_context,
-            loader=action._loader,
-            templar=action._templar,
-            shared_loader_obj=action._shared_loader_obj,
-        )
-        result = package.run(task_vars=task_vars)
+        result = ansible_internals.run_action(action, "ansible.builtin.package", {"name": name, "state": "present", **options, **extra}, task_vars)
         if not result.get("failed"):
             break
     return result

@@ -21,7 +21,7 @@ from typing import Any, Union
 
 
 class Change(Enum):
-    """How an existing cluster applies a new value of a variable. docs/generate.py writes it into the roles' README.md.
+    """How an existing cluster applies a new value of a variable. generators/generate.py writes it into the roles' README.md.
 
     If the keys of a table differ, the most serious class counts: in horaedb_object_store, a new bucket moves the data, a new password doesn't.
     """

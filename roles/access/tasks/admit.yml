@@ -13,4 +13,4 @@
 
 - name: Apply the firewall rules
   ansible.builtin.include_tasks: extend_rules.yml
-  when: preflight_result.access.firewall
+  when: preflight_result.access.firewall and not __access_has_current_rules | default(false)

@@ -15,10 +15,7 @@
   ansible.builtin.include_tasks: validate.yml
   when: __preflight_playbook.needs_preflight
 
-- name: Test remote storage
-  ansible.builtin.include_tasks: validate_storage.yml
-  when: __preflight_playbook.needs_preflight and preflight_result.remote | length > 0 and not preflight_only_stops
-
-- name: Read the operator's file of users
-  ansible.builtin.include_tasks: read_users_files.yml
-  when: __preflight_playbook.needs_preflight and preflight_result.access.users_file
+- name: Test remote storage and the file of users
+  ansible.builtin.include_tasks: test_hosts.yml
+  vars: {__preflight_tests: "{{ ['users'] if preflight_only_stops else ['users', 'storage'] }}"}
+  when: __preflight_playbook.needs_preflight and (preflight_result.remote | length > 0 or preflight_result.access.users_file)

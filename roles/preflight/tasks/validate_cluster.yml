@@ -1,12 +1,5 @@
 ---
 # __preflight_tested has the results of further checks: `hosts`, `storage`, `connections` or `users_files`.
-- name: Acquire the operation lock
-  # An include, because a skipped task would overwrite its earlier result.
-  ansible.builtin.include_role: {name: horaedb.cluster.operation, tasks_from: acquire_lock}
-  # The lock was acquired just before the connection test, and a blocked cluster is slow to read.
-  when: preflight_take_lock and __preflight_tested.connections is not defined
-  run_once: true
-
 - name: Validate the cluster
   horaedb.cluster.topology_check:
     deploy: true

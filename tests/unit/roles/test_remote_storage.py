@@ -35,9 +35,9 @@ def load(path: str) -> Any:
 def test_only_stop_and_destroy_skip_the_remote_storage_check(playbook: str, options: dict[str, Any], is_checked: bool) -> None:
     """A cluster must be stoppable while its storage is unreachable. A single data node must not be stopped if no other node could open its shards."""
     [preflight] = [play for play in load("playbooks/%s.yml" % playbook) if "preflight_and_lock" in play.get("ansible.builtin.import_playbook", "")]
-    [condition] = [task["when"] for task in load("roles/preflight/tasks/further_checks.yml") if "validate_storage" in str(task)]
+    [condition] = [task["vars"]["__preflight_needs"]["storage"] for task in load("roles/preflight/tasks/for_playbook.yml") if "test_hosts" in str(task)]
     variables = {**load("roles/preflight/defaults/main.yml"), "preflight_result": {"remote": ["db1"]}, **options, **preflight.get("vars", {})}
-    assert Templar(loader=None, variables=variables).evaluate_conditional(condition) is is_checked
+    assert Templar(loader=None, variables=variables).template(condition) is is_checked
 
 
 @pytest.mark.parametrize("remote", [True, False])
