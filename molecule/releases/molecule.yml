@@ -5,3 +5,4 @@ platforms:
   - {name: release-0-5-0}
   - {name: release-0-5-0-access}
   - {name: release-0-6-0}
+  - {name: release-0-6-0-node}
