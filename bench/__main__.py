@@ -7,13 +7,14 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import tempfile
 from collections.abc import Iterator
 from dataclasses import asdict
 from itertools import chain
 from pathlib import Path
 
 from bench import report
-from bench.contenders import Ansible, Contender, Floor, Prometheus, Pyinfra, Replay, Site, SiteWithFirewall
+from bench.contenders import Ansible, Contender, Floor, FormerRelease, Installed, Prometheus, Pyinfra, Replay, Site, SiteWithFirewall
 from bench.field import FOLDER, Field
 from bench.report import Record
 from lab import binaries, environment, venvs
@@ -59,9 +60,10 @@ def compare(size: int, tools: Path) -> Iterator[Record]:
     site = Site(field)
     yield from executions(field, site)
     replay = Replay(field)
-    contenders: list[Contender] = [Floor(field, replay), Pyinfra(field, replay, tools), SiteWithFirewall(field), site]
-    for _round in range(ROUNDS):
-        for contender in contenders:
+    with tempfile.TemporaryDirectory(prefix="bench-") as folder:
+        contenders: list[Contender] = [Floor(field, replay), site, SiteWithFirewall(field), FormerRelease(field, Path(folder, "former"))]
+        # The last two are so much slower that one round shows it.
+        for contender in [*contenders * ROUNDS, Installed(field, Path(folder)), Pyinfra(field, replay, tools)]:
             # The second run without changes uses open connections.
             yield from (costs(field, contender, run_kind) for run_kind in ("first", "again", "again"))
     if collections := os.environ.get(PROMETHEUS):
@@ -80,7 +82,7 @@ def grow(size: int) -> Iterator[Record]:
 
 def main() -> None:
     FOLDER.mkdir(parents=True, exist_ok=True)
-    environment.ensure("test", (environment.ENGINE,))
+    environment.ensure("test", (environment.ENGINE, environment.HISTORY))
     # Use the simulators, even if the tests use other daemons.
     for name in binaries.VARIABLES:
         os.environ.pop(name, None)

@@ -15,6 +15,7 @@ from typing import Optional
 
 from bench.field import FOLDER, Field
 from bench.same_work import MEMBER_UNITS, NODE_UNITS, Scripts
+from lab import releases
 from lab.paths import ROOT
 from tests.support import floor
 from tests.support.inventory import hostvars
@@ -85,6 +86,28 @@ class SiteWithFirewall(Ansible):
 
     def __init__(self, field: Field) -> None:
         super().__init__(field, "site.yml", "--extra-vars", "horaedb_cluster_firewall=true")
+
+
+class FormerRelease(Ansible):
+    name = "0.6.0 with a firewall"
+
+    def __init__(self, field: Field, folder: Path) -> None:
+        releases.extract("0.6.0", folder)
+        environment = {"ANSIBLE_CONFIG": str(folder / "ansible.cfg")}
+        super().__init__(field, str(folder / "site.yml"), "--extra-vars", "horaedb_cluster_firewall=true", environment=environment)
+
+
+class Installed(Ansible):
+    """The built archive without an ansible.cfg: five forks and no pipelining."""
+
+    name = "installed, with a firewall and Ansible's defaults"
+
+    def __init__(self, field: Field, folder: Path) -> None:
+        (folder / "empty.cfg").touch()
+        environment = {"ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(folder / "installed")}
+        _run(["ansible-galaxy", "collection", "build", "--output-path", str(folder)])
+        _run(["ansible-galaxy", "collection", "install", "--offline", *map(str, folder.glob("*.tar.gz"))], environment)
+        super().__init__(field, "horaedb.cluster.site", "--extra-vars", "horaedb_cluster_firewall=true", environment=environment)
 
 
 class Prometheus(Ansible):

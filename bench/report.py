@@ -7,11 +7,8 @@ import platform
 import re
 import statistics
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import date
 from pathlib import Path
 from typing import Any
-
-from tests.figures import put
 
 BEGIN, END = "<!-- measured: begin, written by make bench -->", "<!-- measured: end -->"
 SITE, FLOOR = "site.yml", "ssh scripts"
@@ -68,8 +65,7 @@ def growth(records: Sequence[Record]) -> str:
 def machine() -> str:
     processor = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text(encoding="utf-8"))
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
-    return "%s, %d cores (%s), %.0f GiB, Linux %s, Python %s; controller and hosts share them" % (
-        date.today().isoformat(),
+    return "%d cores (%s), %.0f GiB, Linux %s, Python %s; controller and hosts share them" % (
         os.cpu_count() or 0,
         processor.group(1) if processor else platform.machine(),
         memory,
@@ -80,4 +76,5 @@ def machine() -> str:
 
 def write(records: Sequence[Record], path: Path) -> None:
     parts = (machine(), comparison(records, "first"), comparison(records, "again"), growth(records), PICTURE)
-    path.write_text(put(path.read_text(encoding="utf-8"), BEGIN, END, "\n\n".join(parts)), encoding="utf-8")
+    text = path.read_text(encoding="utf-8")
+    path.write_text("\n".join([text[: text.index(BEGIN)] + BEGIN, "\n\n".join(parts), text[text.index(END) :]]), encoding="utf-8")
