@@ -31,7 +31,7 @@ docs: ## the reference of modules and roles, into build/docs
 	$(LAB) docs
 
 schema-docs: ## generate docs/configuration.md, docs/inputs.md, the roles' README.md and the dashboards
-	$(LAB) tool python docs/generate.py
+	$(LAB) tool python generators/generate.py
 
 clean: ## remove everything that the other targets created
 	$(LAB) clean

@@ -1,7 +1,7 @@
 ---
 namespace: horaedb
 name: cluster
-version: 0.6.0
+version: 0.7.0
 readme: README.md
 authors:
   - the horaedb.cluster authors
@@ -19,6 +19,7 @@ build_ignore:
   - build
   - collections
   - extensions
+  - generators
   - lab
   - molecule
   - noxfile.py

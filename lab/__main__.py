@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import shutil
 import sys
@@ -10,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Optional
 
-from lab import cleaning, demo, dockerd, environment, hosts, image, network, recipe, reference, testing
+from lab import cleaning, demo, dockerd, environment, hosts, image, network, packs, recipe, reference, testing
 from lab.console import LabError, announce, complain
 from lab.model import Lab, parse_hosts
 
@@ -97,6 +98,9 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("--keep-going", action="store_true", help="continue with the next pack after a failure")
     command.add_argument("--minutes", type=float, default=testing.HANG_MINUTES, help="a pack that takes longer fails; default: %(default)s")
     command.set_defaults(run=lambda options: testing.run(options.pack, options.keep_going, options.minutes))
+
+    command = commands.add_parser("nightly", help="print the packs that need no real daemons, as JSON")
+    command.set_defaults(run=lambda _options: print(json.dumps(packs.nightly())))
 
     commands.add_parser("docs", help="write the reference of modules and roles into build/docs").set_defaults(run=lambda _options: reference.run())
 

@@ -12,7 +12,7 @@ from lab.context import Context
 from lab.paths import ROOT
 
 # Needed only to develop the collection.
-LEFT_OUT = ("lab/", "tests/", "molecule/", "extensions/", "build/", ".collections/", "collections", "playbooks/collections", ".ci/", "inventories/lab/", "Makefile", "noxfile.py", "antsibull-nox.toml")
+LEFT_OUT = ("lab/", "generators/", "tests/", "molecule/", "extensions/", "build/", ".collections/", "collections", "playbooks/collections", ".ci/", "inventories/lab/", "Makefile", "noxfile.py", "antsibull-nox.toml")
 MUST_HAVE = ("README.md", "LICENSE", "LICENSES/", "MANIFEST.json", "playbooks/site.yml", "plugins/modules/", "roles/horaemeta/", "roles/horaedb/")
 
 

@@ -21,13 +21,20 @@ def _environment(version: str) -> Path:
     python = venvs.find_python(OLDEST_PYTHON)
     if python is None:
         raise LabError(f"ansible-core {version} needs Python {'.'.join(map(str, OLDEST_PYTHON))} or newer: put one on PATH")
-    content = REQUIREMENTS.read_bytes() + python.encode() + sys.version.encode()
+    lines = (ROOT / "requirements-test.txt").read_text(encoding="utf-8").splitlines()
+    tools = [line for line in lines if version == VERSIONS[-1] and not line.startswith(("#", "ansible-core"))]
+    content = REQUIREMENTS.read_bytes() + repr(tools).encode() + python.encode() + sys.version.encode()
     venv = CACHE / f"venv-core-{version}-{hashlib.sha256(content).hexdigest()[:10]}"
     # Install the requirements file too: it must allow this release, and it lists the controller's other packages.
-    venvs.ensure(venv, python, REQUIREMENTS, f"ansible-core=={version}")
+    venvs.ensure(venv, python, REQUIREMENTS, f"ansible-core=={version}", *tools)
     return venv
 
 
 def contexts(context: Context) -> list[Context]:
     """Install each release, and return a context that uses it."""
     return [context.of(_environment(version) / "bin") for version in VERSIONS]
+
+
+def newest(context: Context) -> Context:
+    """Return a context with the newest release and the tools of the tests."""
+    return context.of(_environment(VERSIONS[-1]) / "bin")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Optional
 
 from lab import artifact, cores, reference, sanity
@@ -34,6 +34,9 @@ SCENARIO_NEEDS = {
 }
 # The simulators have no storage engine.
 NEED_REAL_DAEMONS = tuple(f"molecule:{name}" for name in ("power", "workload", "large-workload", "memory", "backup"))
+# docs/measurements.md has their durations, so they run without the caches of compiled code, which users don't have.
+MEASURED = tuple(f"molecule:{name}" for name in ("workload", "large-workload", "backup", "large-moves"))
+WITH_NEWEST_CORE = ("unit:ansible", "molecule:reuse", "molecule:standalone")
 # The unit tests of code that Ansible runs. They take as long as all other unit tests together.
 WITH_ANSIBLE = tuple(
     f"tests/unit/{name}" for name in ("action", "callback", "modules", "roles", "test_examples.py", "test_playbooks.py", "test_tags.py", "test_validate.py")
@@ -103,24 +106,35 @@ def _molecule(scenario: str) -> Pack:
     )
 
 
+def _with_newest_core(pack: Pack) -> Pack:
+    # Alone, because it uses the lab of the original pack.
+    return replace(pack, name="other-cores:" + pack.name.split(":")[1], run=lambda context: pack.run(cores.newest(context)), paths=(), alone=True)
+
+
 def every_pack() -> list[Pack]:
     # The contract tests create a network, which needs root. Other users become root in their own user namespace.
     rootless = () if os.geteuid() == 0 else ("unshare", "--user", "--map-root-user")
     # Only real data nodes use a real Kafka.
     contract_needs = (TOOL, KAFKA) if os.environ.get("HORAE_DB_BIN") else (TOOL,)
     without_ansible = (*PARALLEL_PYTEST, *(f"--ignore={path}" for path in WITH_ANSIBLE))
-    return [
+    packs = [
         Pack("lint", _lint, has_reports=False),
         _pytest("unit:python", without_ansible, ("tests/unit", "tests/simulator"), (TOOL, KAFKA)),
         _pytest("unit:ansible", PARALLEL_PYTEST, WITH_ANSIBLE, (TOOL, KAFKA), alone=True),
         _pytest("contract", (*rootless, *PYTEST), ("tests/contract",), contract_needs, uses_daemons=True, alone=True),
         Pack("sanity", sanity.check),
         Pack("build", artifact.check, has_reports=False),
-        Pack("other-cores", _check_other_cores),
+        Pack("other-cores:build", _check_other_cores),
         _pytest("browser", PYTEST, ("tests/browser",), (BROWSER,)),
         _pytest("hosts", PYTEST, ("tests/hosts",), (ENGINE,), lab=Lab("hosts-daemon")),
         *(_molecule(path.parent.name) for path in sorted(MOLECULE.glob("*/molecule.yml"))),
     ]
+    return [*packs, *(_with_newest_core(pack) for pack in packs if pack.name in WITH_NEWEST_CORE)]
+
+
+def nightly() -> list[str]:
+    """Return the names of the packs that need no real daemons."""
+    return [pack.name for pack in every_pack() if pack.name not in NEED_REAL_DAEMONS]
 
 
 def select(packs: Sequence[Pack], names: Sequence[str]) -> list[Pack]:

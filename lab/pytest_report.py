@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.reports import DESELECTED, FOLDER_VARIABLE
+from lab.reports import DESELECTED, FAILURES, FOLDER_VARIABLE
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -22,3 +22,15 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_deselected(items: Sequence[pytest.Item]) -> None:
     with Path(os.environ[FOLDER_VARIABLE], DESELECTED).open("a", encoding="utf-8") as stream:
         stream.writelines(f"{item.nodeid}\n" for item in items)
+
+
+def pytest_runtest_logreport(report: pytest.TestReport) -> None:
+    """Save a failure at once. pytest only prints it at its end, which a pack at its time limit never reaches."""
+    if report.failed and "PYTEST_XDIST_WORKER" not in os.environ:
+        with Path(os.environ[FOLDER_VARIABLE], FAILURES).open("a", encoding="utf-8") as stream:
+            stream.write(f"FAILED {report.nodeid}\n{report.longreprtext}\n")
+
+
+def pytest_terminal_summary() -> None:
+    if "PYTEST_XDIST_WORKER" not in os.environ:
+        Path(os.environ[FOLDER_VARIABLE], FAILURES).unlink(missing_ok=True)

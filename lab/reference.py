@@ -19,7 +19,7 @@ def run() -> None:
         shutil.rmtree(TARGET)
     TARGET.mkdir(parents=True)
     commands = (
-        ("python", "docs/generate.py"),
+        ("python", "generators/generate.py"),
         LINTER,
         (LINTER[0], "collection", "--use-current", "--squash-hierarchy", "--output-format", "simplified-rst", "--dest-dir", str(TARGET), "horaedb.cluster"),
     )

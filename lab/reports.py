@@ -11,6 +11,7 @@ from typing import Optional
 
 from lab.paths import ROOT
 
+FAILURES = "unprinted-failures.txt"
 FOLDER_VARIABLE = "LAB_REPORTS"
 # The file in a pack's reports that lists the tests that pytest has deselected. Its own report omits them.
 DESELECTED = "deselected.txt"

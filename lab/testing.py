@@ -54,11 +54,14 @@ def _run_pack(pack: packs.Pack, bin_folder: Path, minutes: float, output: Option
         with _BUILDING:
             binary_paths = binaries.ensure(str(bin_folder / "python")) if pack.uses_daemons else {}
         real_daemons = bool(binary_paths)
-        variables = {**environment.variables(bin_folder), **binary_paths, **reports.variables(folder), engine.BYTECODE_VARIABLE: str(BYTECODE)}
+        cache = "" if pack.name in packs.MEASURED else str(BYTECODE)
+        variables = {**environment.variables(bin_folder), **binary_paths, **reports.variables(folder), engine.BYTECODE_VARIABLE: cache}
         pack.run(Context(bin_folder, variables, folder, started + 60 * minutes, output))
     except LabError as failure:
         error = str(failure)
     finally:
+        if (folder / reports.FAILURES).exists():
+            print("\nFailures before the pack was ended:\n" + (folder / reports.FAILURES).read_text(encoding="utf-8"), file=output, flush=True)
         if pack.lab is not None and pack.lab.folder.exists():
             hosts.down(pack.lab)
     results = reports.read(folder, real_daemons) if pack.has_reports else None

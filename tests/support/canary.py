@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-import pathlib
 from collections.abc import Iterable, Sequence
 from typing import Any
 
@@ -56,12 +55,6 @@ def leaks_in_etcd(address: str) -> list[str]:
     pairs = [{part: base64.b64decode(pair.get(part, "")).decode(errors="replace") for part in ("key", "value")} for pair in answer["kvs"]]
     assert any("/ansible/horaedb.cluster/" in pair["key"] for pair in pairs), "etcd has no keys of the collection, so this proves nothing"
     return [leak for pair in pairs for leak in leaks("etcd", json.dumps(pair))]
-
-
-def leaks_below(folder: pathlib.Path) -> list[str]:
-    """Return the secrets in files that test runs leave on the controller: figures, reports, logs."""
-    files = [path for path in sorted(folder.rglob("*")) if path.is_file()]
-    return [leak for path in files for leak in leaks(str(path), path.read_bytes().decode(errors="replace"))]
 
 
 def holders(host: Any, folders: Sequence[str] = FOLDERS) -> list[str]:

@@ -7,9 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import json
-import os
-import pathlib
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -247,23 +244,6 @@ def _failed(change: Change, attempts: Sequence[Attempt], shared: Sequence[Outage
     return sum(1 for item in attempts if item.error and any(outage.began <= item.at <= outage.ended for outage in begun))
 
 
-class Figures:
-    """Writes one line of JSON for each phase, from which tests/figures.py generates a table."""
-
-    def __init__(self, folder: pathlib.Path, scenario: str, daemons: str = "simulators") -> None:
-        """Start with an empty file, so that a table never mixes the figures of two runs."""
-        self._daemons = daemons
-        path = folder / daemons / ("%s.jsonl" % scenario)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text("")
-        self._path = path
-
-    def add(self, record: dict[str, object]) -> None:
-        line = {"scenario": self._path.stem, "cores": os.cpu_count(), "daemons": self._daemons, **record}
-        with self._path.open("a", encoding="utf-8") as stream:
-            stream.write(json.dumps(line) + "\n")
-
-
 def daemons_of(cluster: Cluster) -> str:
     """Return `real` or `simulators`. This checks the running process, not the installed file."""
     try:
@@ -275,9 +255,8 @@ def daemons_of(cluster: Cluster) -> str:
 class Load:
     """Runs the writer and the readers. The writer remembers its rows across phases."""
 
-    def __init__(self, cluster: Cluster, figures: Figures | None = None) -> None:
+    def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
-        self._figures = figures
         self.writer = Writer(cluster)
 
     def readers(self) -> Reader:
@@ -287,7 +266,7 @@ class Load:
 
     @contextlib.contextmanager
     def phase(self, name: str) -> Iterator[Phase]:
-        """Measure a phase. It is recorded only if its body succeeds."""
+        """Measure a phase. It is printed only if its body succeeds."""
         phase = Phase(name)
         sent, acknowledged, began = self.writer.sent, self.writer.acknowledged, time.monotonic()
         with self.readers() as reader, Leaders(self._cluster) as leaders, self.writer:
@@ -300,8 +279,6 @@ class Load:
         phase.outages = {host: [round(outage.seconds, 1) for outage in reader.outages(host)] for host in self._cluster.nodes}
         phase.moves = moves(reader.attempts, leaders.samples)
         print(phase.record())
-        if self._figures is not None:
-            self._figures.add(phase.record())
 
     def start_again(self) -> None:
         """Start with new tables, so that rows lost by one test don't fail the tests after it."""

@@ -15,10 +15,9 @@ from tests.support import hangs
 from tests.support.cluster import Cluster, until
 from tests.support.keys import Keys
 from tests.support.kills import daemons
-from tests.support.load import Figures, Load, daemons_of
+from tests.support.load import Load
 from tests.support.machines import KEEPER, Machines
 from tests.support.operator import Operator, Processes, processes
-from tests.support.playbook import ROOT
 from tests.support.site import Site
 from tests.support.traffic import Refused
 
@@ -55,8 +54,7 @@ def operator(inventory: Path, tmp_path_factory: pytest.TempPathFactory, cluster:
 
 @pytest.fixture(scope="session")
 def load(operator: Operator, cluster: Cluster) -> Load:  # noqa: ARG001
-    """The load. Its figures are saved under Molecule's name of the scenario."""
-    return Load(cluster, Figures(ROOT / "build" / "figures", os.environ.get("MOLECULE_SCENARIO_NAME", "by_hand"), daemons_of(cluster)))
+    return Load(cluster)
 
 
 @pytest.fixture(scope="session")

@@ -22,7 +22,7 @@ DOCUMENTS = (
 # Every repository path begins with one of these. The list is fixed, so that a path into a deleted folder is still checked.
 FOLDERS = (
     *("LICENSES", "bench", "changelogs", "docs", "extensions", "inventories", "lab", "meta", "molecule", "playbooks", "plugins", "roles", "tests"),
-    *(".ci", ".collections", ".config"),
+    *("generators", ".github", ".ci", ".collections", ".config"),
 )
 FILES = re.compile(r"[A-Z][A-Z_]+\.(?:md|rst)|(?:galaxy|site)\.yml|ansible\.cfg|pyproject\.toml|requirements[\w-]*\.txt|Makefile|LICENSE")
 CREATED_BY_READER = ("inventories/mine", "inventories/lab/hosts.yml", "changelogs/fragments")

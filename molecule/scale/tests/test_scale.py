@@ -13,8 +13,7 @@ from tests.support.cluster import Cluster
 from tests.support.inventory import hostvars
 from tests.support.keys import Keys
 from tests.support.kills import Sequences, inside_procedure
-from tests.support.load import Figures, Load, daemons_of
-from tests.support.playbook import ROOT
+from tests.support.load import Load
 from tests.support.remote import Operator, Storage
 from tests.support.services import process
 
@@ -31,7 +30,7 @@ def test_a_fourth_node_joins_and_leaves(operator: Operator, storage: Storage, cl
     # Simulators write no WAL, so create a topic: while the data nodes are down, HoraeDB's topics identify the Kafka cluster.
     if not os.environ.get("HORAE_DB_BIN"):
         brokers.make_topics(storage.wal["kafka"]["client"]["boost_brokers"][0], ["wal_data_0"])
-    load = Load(cluster, Figures(ROOT / "build" / "figures", "scale", daemons_of(cluster)))
+    load = Load(cluster)
     four_nodes = {"horaedb": [*cluster.nodes, "db4"]}
     larger_cluster = replace(cluster, nodes={**cluster.nodes, "db4": hostvars(inventory)["db4"]["ansible_host"]})
     with load.phase("`site.yml`, a fourth data node") as join_phase:

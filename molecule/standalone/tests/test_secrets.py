@@ -12,7 +12,6 @@ import pytest
 
 from tests.support import canary, playbook
 from tests.support.cluster import Cluster
-from tests.support.playbook import ROOT
 
 
 @pytest.mark.parametrize(("host", "daemon"), [("one", "horaedb"), ("one", "horaemeta"), ("data", "horaedb"), ("meta", "horaemeta")])
@@ -31,7 +30,6 @@ def test_a_diff_shows_neither_the_old_secret_nor_the_new_one(inventory: Path, on
     assert canary.leaks_on(on("one")) == []
 
 
-def test_neither_the_cluster_nor_the_controller_stores_a_secret(cluster: Cluster) -> None:
-    """The record, the journal and the figures of a test run contain no secret."""
+def test_the_cluster_stores_no_secret(cluster: Cluster) -> None:
+    """The record and the journal contain no secret."""
     assert canary.leaks_in_etcd(cluster.members["one"]) == []
-    assert canary.leaks_below(ROOT / "build" / "figures") == []

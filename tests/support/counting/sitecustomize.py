@@ -109,7 +109,7 @@ def _cache_modules() -> None:
     action.modify_module = modify_module
 
 
-if any(os.path.basename(word).startswith("ansible") for word in sys.orig_argv[1:3]):
+if os.environ.get("LAB_BYTECODE") != "" and any(os.path.basename(word).startswith("ansible") for word in sys.orig_argv[1:3]):
     _cache_collections()
     _cache_templates()
     _cache_modules()

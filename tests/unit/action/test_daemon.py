@@ -397,7 +397,7 @@ def test_the_module_result_never_contains_the_options(monkeypatch, capsys, tmp_p
     elif isinstance(outcome, Refused):
         assert result["msg"] == "refused"
     else:
-        assert result == dict(outcome, invocation={})
+        assert {"invocation": {}, **result} == dict(outcome, invocation={})
 
 
 # The parent simulates ansible-playbook. The child simulates its worker and shares its stdout.

@@ -1,6 +1,7 @@
 """A run is green only if every test of its packs has passed, and every test belongs to a pack."""
 
 import os
+import pathlib
 import re
 import subprocess
 import sys
@@ -152,3 +153,12 @@ def test_the_power_cuts_need_the_real_daemons(monkeypatch):
     assert "molecule:power" not in [pack.name for pack in packs.select(packs.every_pack(), [])]
     with pytest.raises(LabError, match="needs the real daemons"):
         packs.select(packs.every_pack(), ["molecule:power"])
+
+
+def test_a_pack_that_is_ended_prints_its_failures_so_far(monkeypatch, tmp_path, capsys):
+    (tmp_path / "test_ended.py").write_text("import os\ndef test_early(): assert 6 * 7 == 41\ndef test_late(): os.kill(os.getpid(), 15)\n")
+    monkeypatch.setattr(testing, "REPORTS", tmp_path)
+    monkeypatch.delenv("PYTEST_XDIST_WORKER", raising=False)
+    pack = packs.Pack("ended", lambda context: context.call("pytest", cwd=tmp_path))
+    assert testing._run_pack(pack, pathlib.Path(sys.executable).parent, 2).problem
+    assert "(6 * 7) == 41" in capsys.readouterr().out

@@ -103,13 +103,13 @@ def test_the_tested_core_releases_are_exactly_the_allowed_ones() -> None:
     assert [version for version in tested if not allowed.specifier.contains(version)] == []
     releases = {f"2.{minor}" for minor in range(99) if allowed.specifier.contains(f"2.{minor}.99")}
     assert {version.rsplit(".", 1)[0] for version in tested} == releases
-    assert min(releases) in (ROOT / "meta" / "runtime.yml").read_text()
+    assert allowed.specifier == re.findall(r'requires_ansible: "(.+)"', (ROOT / "meta" / "runtime.yml").read_text())[0]
 
 
 def test_each_core_runs_from_its_own_environment_or_fails(monkeypatch, tmp_path):
     context = Context(tmp_path / "bin", {"PATH": f"{tmp_path}/bin:/usr/bin"}, tmp_path, 0)
     pins = {}
-    monkeypatch.setattr(venvs, "ensure", lambda venv, _python, _requirements, pin: pins.update({f"{venv}/bin:/usr/bin": pin}))
+    monkeypatch.setattr(venvs, "ensure", lambda venv, _python, _requirements, pin, *_tools: pins.update({f"{venv}/bin:/usr/bin": pin}))
     monkeypatch.setattr(venvs, "find_python", lambda _oldest: sys.executable)
     assert [pins[other.variables["PATH"]] for other in cores.contexts(context)] == [f"ansible-core=={version}" for version in cores.VERSIONS]
     monkeypatch.setattr(venvs, "find_python", lambda _oldest: None)

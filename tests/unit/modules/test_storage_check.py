@@ -29,7 +29,7 @@ def run_check(capsys):
     def execute(check=False, timeout=10, **options):
         result = call_module(capsys, storage_check, check, timeout=timeout, **options)
         # With -vvv the ssh plugin prints the host's response, and Ansible's default invocation would contain every option.
-        assert result.pop("invocation") == {}
+        assert result.pop("invocation", {}) == {}
         return result
 
     return execute

@@ -112,7 +112,7 @@ def test_the_readme_names_every_option(role: str) -> None:
 
 def test_the_readmes_and_the_page_of_all_keys_are_up_to_date() -> None:
     result = subprocess.run(
-        [sys.executable, str(ROOT / "docs" / "generate.py"), "--check"], capture_output=True, text=True, timeout=60, check=False
+        [sys.executable, str(ROOT / "generators" / "generate.py"), "--check"], capture_output=True, text=True, timeout=60, check=False
     )
     assert (result.returncode, result.stdout) == (0, ""), result.stdout + result.stderr
 
@@ -134,7 +134,8 @@ def test_the_options_of_an_action_match_its_documentation(name: str) -> None:
     """The options are declared in the action plugin and documented in the module of the same name."""
     source = ast.parse((ROOT / "plugins" / "action" / (name + ".py")).read_text(encoding="utf-8"))
     calls = [node for node in ast.walk(source) if isinstance(node, ast.Call) and ast.unparse(node.func) == "self.validate_argument_spec"]
-    spec = calls[0].args[0]
+    constants = {ast.unparse(node.targets[0]): node.value for node in source.body if isinstance(node, ast.Assign)}
+    spec = constants.get(ast.unparse(calls[0].args[0]), calls[0].args[0])
     assert isinstance(spec, ast.Dict)
     declared = {key.value: ast.literal_eval(value) for key, value in zip(spec.keys, spec.values, strict=True) if isinstance(key, ast.Constant)}
     shared = {"HOSTS": HOSTS}

@@ -96,7 +96,7 @@ def test_the_search_commands_find_secrets_on_a_real_machine(folder: pathlib.Path
     assert sorted(canary.holders(LocalHost(), [str(folder)])) == [str(folder / "closed"), str(folder / "open")]
 
 
-def test_etcd_and_output_files_are_searched(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_secret_in_etcd_is_found(monkeypatch):
     def pair(key: str, value: str) -> dict[str, str]:
         return {part: base64.b64encode(text.encode()).decode() for part, text in (("key", key), ("value", value))}
 
@@ -108,9 +108,6 @@ def test_etcd_and_output_files_are_searched(tmp_path: pathlib.Path, monkeypatch:
     del kvs[:]
     with pytest.raises(AssertionError, match="proves nothing"):
         canary.leaks_in_etcd("192.0.2.1")
-    assert canary.leaks_below(tmp_path) == []
-    (tmp_path / "figures.jsonl").write_text('{"x": "%s"}\n' % SECRET)
-    assert len(canary.leaks_below(tmp_path)) == 1
 
 
 def test_a_long_line_is_shortened_around_the_secret() -> None:

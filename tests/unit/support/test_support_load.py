@@ -106,6 +106,6 @@ def test_one_node_may_miss_one_scheduler_round(seconds: list[float], excessive: 
 
 
 def test_a_record_has_the_figures_without_the_raw_reads() -> None:
-    """Otherwise thousands of reads would end up in the file of figures."""
+    """Otherwise thousands of reads would end up in the test's output."""
     record = phase({"db1": {1}}).record()
     assert {"name", "seconds", "reads", "failed_reads", "rows", "unacknowledged", "outages", "moves"} == set(record)

@@ -1,4 +1,4 @@
-"""Build the Grafana dashboards of the role monitoring. docs/generate.py writes them."""
+"""Build the Grafana dashboards of the role monitoring. generators/generate.py writes them."""
 
 from __future__ import annotations
 
