@@ -5,6 +5,10 @@ objects:
         cluster
       name: access
       version_added: null
+    backup:
+      description: Saves a cluster's rows and metadata with restic
+      name: backup
+      version_added: null
     guard:
       description: The former name of the role preflight
       name: guard
@@ -237,6 +241,11 @@ plugins:
       name: daemon
       namespace: ''
       version_added: 0.1.0
+    data_check:
+      description: 'Internal: find damaged tables, and check the data keeper'
+      name: data_check
+      namespace: ''
+      version_added: 0.7.0
     data_copy:
       description: 'Internal: save or restore the data of a stopped data node'
       name: data_copy
@@ -349,4 +358,4 @@ plugins:
   strategy: {}
   test: {}
   vars: {}
-version: 0.6.0
+version: 0.7.0

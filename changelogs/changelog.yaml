@@ -297,3 +297,109 @@ releases:
         name: horaemeta
         namespace: null
     release_date: '2026-12-30'
+  0.7.0:
+    changes:
+      bugfixes:
+      - A data node with closed shards, or in a crash loop, is no longer shown as
+        healthy.
+      - A member or data node that has had data no longer starts on an empty directory.
+        To start again with empty disks, run ``destroy.yml`` first.
+      - A replay or a flush that makes progress no longer fails a run or causes a
+        rollback.
+      - A stopped cluster is compared with the inventory too, and ``status.yml`` and
+        ``stop.yml`` explain a removed data node.
+      - A takeover no longer stops services that only mention a daemon, refuses a
+        compose unit with both daemons, and recognises ``~/start.sh`` in cron, podman-docker
+        and ``-config``.
+      - Alerts that match no route reach a receiver, playbooks no longer resolve firing
+        alerts, and ``validate.yml`` finds wrong receivers.
+      - New generations, restored directories and the files of a takeover are synced
+        before the next step relies on them.
+      - Takeovers, moves, restores and ``destroy.yml`` leave other programs' files
+        in a data directory alone, and ``destroy.yml --check`` lists each path. If
+        release 0.6.0 took over a shared directory, check the owners of the other
+        files.
+      - The deployed files no longer depend on the order of the inventory or, with
+        ``ansible_ssh_host``, on the first host of a run. Existing clusters keep their
+        addresses and need no restart. The topology and the status list the hosts
+        by name.
+      - The final test and ``status.yml`` fail for tables whose files are missing,
+        and the alert ``HoraeDBTableDamaged`` names them.
+      - The last copy of a moving shard no longer grows with the square of its tables.
+      - The monitoring works on Debian 11, installs no recommended packages, and is
+        admitted by the address that it uses. "Compacted bytes" has the right unit.
+      - The move of a shard compares the copy with the source's own list, refuses
+        links, reads rows before it deletes, and tolerates slow disks.
+      - The playbook ``repair.yml`` reports a crashing data node at once, ``status.yml``
+        shows HoraeMeta's commit, and a bundle's ``packages.txt`` is complete.
+      - Without its variable, ``schedule_backups.yml`` no longer removes the timer.
+        Pass an empty ``horaemeta_snapshot_calendar`` for that.
+      major_changes:
+      - Earlier releases don't protect tables from a power cut. Run ``site.yml`` to
+        install the data keeper on each data node with a local WAL. It limits the
+        loss to the rows of the last 0.25 s (docs/power.md). With monitoring, it listens
+        on port 12392.
+      - Set ``meta_proxy_check_writes`` if clients write with another protocol than
+        SQL. Without it, HoraeDB acknowledges and loses the writes that it forwards
+        to a starting data node or during an election (docs/clients.md).
+      - The new playbook ``recover.yml`` restores shards at any address, after the
+        loss of a data node or of all hosts, or as of an earlier time.
+      - The outage of a restart no longer grows with the rows, and HoraeDB's memory
+        is limited. ``site.yml`` restarts each data node once for the new settings.
+        Existing tables keep their buffers; docs/planning.md has the statement that
+        changes them, which makes a loss of rows in HoraeDB's own flushes rarer.
+      - With ``horaedb_backup_repository``, timers save rows and metadata with restic,
+        without an outage (docs/backup.md).
+      minor_changes:
+      - Add ``horaedb_retention``. Without it, tables that clients create still delete
+        their rows after 7 days.
+      - Preflight warns before an omitted variable removes the firewall, the users
+        or HTTPS.
+      - The collection no longer changes the garbage collection of Ansible's process.
+        Ansible warns if ansible-core is newer than 2.21.
+      - The final test only flushes data nodes that haven't written to their storage
+        since their start.
+      - The plan of ``takeover.yml`` lists doubtful starters, and ``horaedb_takeover_include``
+        and ``horaedb_takeover_exclude`` decide them.
+      - The playbook ``addresses.yml`` writes the address of a network interface into
+        each host's variables.
+      - The playbook ``backup_data.yml`` stops no data node with a local WAL, and
+        works while another data node is down.
+      - The shard keeper is installed as one file, ``shard_keeper.pyz``.
+      - The status and alerts name kills for memory, crashes on a full disk, failed
+        flushes and failed backups.
+      - The topology type and the install methods may have any letter case.
+      - With a firewall, a run without changes is faster.
+      - With local storage, ``restore_data.yml`` restores only the files of the node's
+        shards, and not the other files in its archive.
+      release_summary: '**Earlier releases don''t protect tables from a power cut.**
+        This release does. It also keeps restarts short under load, backs up as often
+        as every minute,
+
+        and recovers a dead data node or a lost site with one command.
+
+
+        To upgrade:
+
+
+        1. Install this version.
+
+        2. If clients write with Prometheus or Telegraf, set ``meta_proxy_check_writes``
+        and ``horaedb_retention`` (docs/clients.md).
+
+        3. Set ``horaedb_backup_repository`` and its password (docs/backup.md).
+
+        4. Run ``plan.yml`` and then ``site.yml``. It restarts each data node once,
+        one host at a time, and names tables that an earlier power cut has damaged.
+
+        '
+    fragments:
+    - faults-in-use.yml
+    - power-cuts.yml
+    - release.yml
+    - workload.yml
+    modules:
+    - description: 'Internal: find damaged tables, and check the data keeper'
+      name: data_check
+      namespace: ''
+    release_date: '2026-12-31'
