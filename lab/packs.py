@@ -28,7 +28,7 @@ SHARING_SCENARIOS = ("access", "airgap", "artifacts", "container", "dynamic", "g
 # Software that single scenarios need besides Ansible and an engine.
 SCENARIO_NEEDS = {
     **{"airgap": (WHEELS,), "artifacts": (REGISTRY,), "releases": (HISTORY,), "former-inventory": (HISTORY,), "power": (HISTORY, DISKS)},
-    "recovery": (HISTORY,),
+    "recovery": (HISTORY, DISKS),
     **dict.fromkeys(("workload", "large-workload", "memory", "backup"), (DISKS,)),
     **dict.fromkeys(("dynamic", "remote-moves", "scale", "takeover"), (KAFKA,)),
 }

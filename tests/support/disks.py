@@ -40,6 +40,11 @@ class Disk:
         pid = engine.docker("inspect", "--format={{.State.Pid}}", self.container)
         self.path = Path("/proc/%s/root%s" % (pid, self.folder))
         until(self._busy, 30)
+        self.share_with(self.container)
+
+    def share_with(self, container):
+        """Mount the file system in a container, like a network share."""
+        pid = engine.docker("inspect", "--format={{.State.Pid}}", container)
         # Shared, as on a real host, so that an unmount reaches the copies in sandboxed units.
         script = 'mount --make-rshared / && mkdir -p "$1" && rm -f /dev/data && mknod /dev/data b $2 $3 && mount /dev/data "$1"'
         run("nsenter", "--target", pid, "--mount", "--pid", "sh", "-c", script, "sh", self.folder, os.major(self._number), os.minor(self._number))

@@ -105,6 +105,15 @@ def test_each_full_disk_is_reported(site: Site, hosts: Hosts) -> None:
         assert hosts[member].service("horaemeta").is_running
 
 
+def test_a_fixed_value_can_change_until_the_first_success(site, hosts):
+    """Two data nodes start with this number of shards. The next test returns to the default."""
+    with small_disk(hosts["db3"], "/opt/horaedb"):
+        result = site.run(everywhere={"horaemeta_default_cluster_shard_total": 9})
+    assert [host for host, counts in result.recap.items() if counts["failed"]] == ["db3"]
+    assert all(hosts[member].check_output("ls -d /var/lib/horaemeta/replaced-*/etcd") for member in MEMBERS)
+    assert hosts["db1"].service("horaedb").is_running
+
+
 def test_the_deployment_succeeds_after_the_fixes(site: Site, cluster: Cluster) -> None:
     """A failed first deployment leaves nothing behind that has to be removed manually."""
     site.deploy()

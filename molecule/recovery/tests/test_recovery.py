@@ -9,6 +9,7 @@ import pytest
 from lab import releases
 from tests.support import backups, canary, playbook
 from tests.support.backups import CONSENT, FOLDER, carry, other_site, snapshots
+from tests.support.disks import Disk
 from tests.support.objects import objects
 from tests.support.remote import facing
 from tests.support.rows import CREATE
@@ -201,6 +202,18 @@ def test_s3_works_and_no_secret_is_shown(site, tables, tmp_path):
     texts.append(node.check_output("systemctl stop watch; journalctl --all"))
     assert "restic backup" in texts[-1] and not [secret for secret in (canary.PREFIX, keys.key_secret) for text in texts if secret in text]
     assert node.file("/opt/horaedb-backup/secrets.json").mode == 0o600
+    tables.assert_durable()
+
+
+def test_a_directory_works_if_each_node_has_it(site, tables, tmp_path):
+    share = Disk(site.machines.container("db1"), "/mnt/share", tmp_path / "image", "ext4")
+    site.variables |= {"horaedb_backup_repository": "/mnt/share/backups", "horaedb_backup_environment": {}}
+    site.refused("site", expect=("db4", "/mnt/share/backups"))
+    assert not site.machines.on("db4").file("/mnt/share").exists
+    share.share_with(site.machines.container("db4"))
+    site.done("site")
+    site.machines.on("db4").check_output("systemctl stop horaedb && rm -r /var/lib/horaedb")
+    site.done("recover", extra=CONSENT)
     tables.assert_durable()
 
 

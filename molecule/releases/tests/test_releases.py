@@ -29,7 +29,7 @@ INPUTS = {
     "0.4.0": ({"horae_registry_username": "tester", "horae_allow_downgrade": False}, {"horae_unchecked_downloads": True}),
     "0.5.0": ({"horaedb_cluster_registry_username": "tester"}, {"horaedb_cluster_unchecked_downloads": True}),
     "0.5.0-access": ({"horaedb_users": dict([LOGIN]), "horaedb_cluster_firewall": True}, {}),
-    "0.6.0": ({"horaemeta_default_cluster_node_count": 2, "horaedb_monitoring_receivers": [{"name": "nobody"}]}, {}),
+    "0.6.0": ({"horaemeta_default_cluster_node_count": 2, "horaedb_monitoring_receivers": [{"name": "silent"}]}, {}),
 }
 # The units of 0.4.0 differ from today's, so its clusters need site.yml first.
 PLAYBOOKS = dict.fromkeys(INPUTS, ("playbooks/restart.yml", "playbooks/backup.yml", "site.yml")) | {

@@ -2,7 +2,7 @@
 # Apache License 2.0, or at your choice GNU General Public License v3.0+
 # (see LICENSE, https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: Apache-2.0 OR GPL-3.0-or-later
-"""The excerpt of a segment: those of its first records that HoraeDB still needs. The data keeper writes it while HoraeDB runs.
+"""The excerpt of a segment: the records from its first part that HoraeDB still needs. The data keeper writes it while HoraeDB runs.
 
 An excerpt has the format of a segment. Its last record is a seal, which identifies the segment's file and the last record that was examined.
 Without a matching seal, the excerpt is ignored.

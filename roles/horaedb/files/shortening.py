@@ -45,7 +45,7 @@ def write_excerpts(folders: Folders) -> None:
 
 
 def replace_segments(log: str) -> None:
-    """No process may have the log open, and its segments must be on the disk."""
+    """The log must be closed, and its segments must be on the disk."""
     has_later_record = False
     for path in reversed(list(numbered(log, SEGMENT).values())):
         reading = excerpt.Reading(path)
