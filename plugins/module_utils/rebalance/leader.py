@@ -25,7 +25,7 @@ from ansible_collections.horaedb.cluster.plugins.module_utils.leadership.restart
 from ansible_collections.horaedb.cluster.plugins.module_utils.model.topology import Member, Node, Topology
 from ansible_collections.horaedb.cluster.plugins.module_utils.rebalance.plan import MoveFailed
 from ansible_collections.horaedb.cluster.plugins.module_utils.records import node_count
-from ansible_collections.horaedb.cluster.plugins.module_utils.records.shard_map import StoredMaps
+from ansible_collections.horaedb.cluster.plugins.module_utils.records.shard_map import STABLE, StoredMaps
 
 Value = TypeVar("Value")
 
@@ -74,7 +74,7 @@ class Leader:
 
         def step() -> None:
             if shard in self._view:
-                self._api().unmap(self._topology.cluster, [shard])
+                self._unmap([shard])
             if shard in self._shards_of(node):
                 if self._is_due("close", RETRY):
                     self._api().close_shard(self._topology.cluster, shard, node.name)
@@ -88,7 +88,7 @@ class Leader:
         def step() -> None:
             mapped = [shard for shard in shards if shard in self._view]
             if mapped:
-                self._api().unmap(self._topology.cluster, mapped)
+                self._unmap(mapped)
                 raise _Pending("they are still mapped")
 
         self._until("unmap the shards", step)
@@ -149,6 +149,12 @@ class Leader:
         if differs and not self._check_mode:
             self._until("change the node count", step)
         return differs
+
+    def _unmap(self, shards: Sequence[int]) -> None:
+        # For up to 5 s after a new cluster has opened its shards, the scheduler would assign an unmapped shard again.
+        if self._maps().latest()[0].state != STABLE:
+            raise _Pending("HoraeMeta hasn't finished the first assignment of the shards")
+        self._api().unmap(self._topology.cluster, shards)
 
     def _reload(self) -> None:
         """Request an election between two heartbeats, because only a new leader loads the records. Always raises _Pending."""
