@@ -85,7 +85,7 @@ def drill(site, inventory, tmp_path_factory):
         yield drill
 
 
-@pytest.mark.usefixtures("drill")
+@pytest.mark.usefixtures("bulk", "drill")
 @pytest.mark.parametrize(("dead", "nodes"), [("db3", ("db1", "db2", "db4")), ("db2", ("db1", "db4"))])
 def test_a_destroyed_node(site, dead, nodes):
     recent, shards, tables = Bulk(site, "before_" + dead, tables=16, size=500), site.cluster.ready(dead), site.tables()

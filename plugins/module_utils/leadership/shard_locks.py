@@ -105,10 +105,19 @@ def release(topology: Topology, node: Node) -> None:
     In static topology the node itself opens them after its return; in dynamic topology other nodes do, after 14 s instead of
     31 s (measured). A failure is ignored, because the leases end by themselves.
     """
+    _release(topology, lambda holder: holder == node.name)
 
+
+def release_removed(topology: Topology) -> None:
+    """End the locks of dead data nodes that have left the inventory. Each election renews their leases, which would delay a recovery by 30 s."""
+    _release(topology, lambda holder: bool(holder) and all(holder not in (node.name, node.former_name) for node in topology.nodes))
+
+
+def _release(topology: Topology, is_dead: Callable[[str], bool]) -> None:
     def revoke(etcd: Etcd) -> None:
-        for _key, lock in locks_of(etcd, topology, node):
-            etcd.revoke(lock.lease)
+        for stored in etcd.range(_prefix(topology.root_path, topology.cluster)).values():
+            if stored.lease and is_dead(lock_holder(stored.raw)):
+                etcd.revoke(stored.lease)
 
     with contextlib.suppress(CallFailed):
         through_any(topology, REQUEST_TIMEOUT, revoke, Patience(PATIENCE))

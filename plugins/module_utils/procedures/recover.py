@@ -156,6 +156,7 @@ def end_recovery(context: Context, copies: Sequence[str], absent: Sequence[int])
         if planned:
             _write_tables(context, planned)
             _change_owners(context, planned)
+            shard_locks.release_removed(topology)
         record, leader = read_record(context), leader_of(context)
         owners = {shard: record.shards[shard] for shard in (record.recovery.shards if record.recovery else ())}
         leader.assign(owners)
