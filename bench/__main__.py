@@ -62,7 +62,7 @@ def compare(size: int, tools: Path) -> Iterator[Record]:
     replay = Replay(field)
     with tempfile.TemporaryDirectory(prefix="bench-") as folder:
         contenders: list[Contender] = [Floor(field, replay), site, SiteWithFirewall(field), FormerRelease(field, Path(folder, "former"))]
-        # The last two are so much slower that one round shows it.
+        # Further rounds of the last two would take four more minutes.
         for contender in [*contenders * ROUNDS, Installed(field, Path(folder)), Pyinfra(field, replay, tools)]:
             # The second run without changes uses open connections.
             yield from (costs(field, contender, run_kind) for run_kind in ("first", "again", "again"))

@@ -17,6 +17,8 @@ LAB = Lab("bench")
 MEMBERS = 3
 # Everything that a deployment installs on a host, except data and logs.
 INSTALLED = "opt/horae* etc/horae* etc/systemd/system/horae* etc/sysusers.d/horae* etc/tmpfiles.d/horae* etc/logrotate.d/horae*"
+# The copied units refuse to start without these folders.
+DATA_FOLDERS = "var/lib/horaemeta var/lib/horaemeta/etcd var/lib/horaedb var/lib/horaedb/manifest var/lib/horaedb/store"
 OTHERS = "etc/systemd/system/node_exporter.service usr/local/bin/node_exporter etc/node_exporter var/lib/node_exporter"
 USERS = "horaemeta horaedb horaedb-keeper horaedb-proxy node-exp"
 # SIGKILL is enough, because stopping isn't measured and the data is deleted anyway. The last line prints what is left.
@@ -80,4 +82,4 @@ class Field:
 
     def installed(self, host: str) -> bytes:
         """Return the files installed by site.yml as a tar archive, for the other tools."""
-        return self._run(host, f"cd / && tar --create --exclude=.lock $(ls -d {INSTALLED})")
+        return self._run(host, f"cd / && tar --create --exclude=.lock $(ls -d {INSTALLED}) --no-recursion $(ls -d {DATA_FOLDERS})")

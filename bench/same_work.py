@@ -10,7 +10,7 @@ from tests.support.floor import PROOF
 from tests.support.rows import CREATE
 
 MEMBER_UNITS = ("horaemeta", "horaedb-shard-keeper")
-NODE_UNITS = ("horaedb-meta-proxy", "horaedb")
+NODE_UNITS = ("horaedb-meta-proxy", "horaedb", "horaedb-data-keeper")
 TABLE = "floor"
 _LED = """
 until curl -fsS http://%s:8080/api/v1/clusters | grep -q %s; do sleep 0.1; done
