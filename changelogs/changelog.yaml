@@ -369,7 +369,7 @@ releases:
       - The status and alerts name kills for memory, crashes on a full disk, failed
         flushes and failed backups.
       - The topology type and the install methods may have any letter case.
-      - With a firewall, a run without changes is faster.
+      - A run skips firewall rules that are current.
       - With local storage, ``restore_data.yml`` restores only the files of the node's
         shards, and not the other files in its archive.
       release_summary: '**Earlier releases don''t protect tables from a power cut.**
