@@ -110,7 +110,7 @@ def release(topology: Topology, node: Node) -> None:
 
 def release_removed(topology: Topology) -> None:
     """End the locks of dead data nodes that have left the inventory. Each election renews their leases, which would delay a recovery by 30 s."""
-    _release(topology, lambda holder: bool(holder) and all(holder not in (node.name, node.former_name) for node in topology.nodes))
+    _release(topology, lambda holder: bool(holder) and all(holder != node.name for node in topology.nodes))
 
 
 def _release(topology: Topology, is_dead: Callable[[str], bool]) -> None:

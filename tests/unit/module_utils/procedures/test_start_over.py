@@ -36,3 +36,9 @@ def test_the_data_of_a_daemon_that_keeps_running_stay(context, tmp_path):
     with pytest.raises(ProcedureFailed):
         start_over(context, [str(tmp_path)])
     assert files_in(tmp_path) == FILES
+
+
+def test_check_mode_stops_and_moves_nothing(context, tmp_path):
+    context.check_mode = True
+    start_over(context, [str(tmp_path)])
+    assert context.changed and files_in(tmp_path) == FILES and not context.machine.run.called
