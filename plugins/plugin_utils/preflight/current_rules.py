@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import json
 import re
 import shlex
 from typing import Any, Mapping
@@ -43,7 +42,10 @@ def script(python: str, topology: Topology, host: str) -> str:
 
 
 def has_current_rules(topology: Topology, hosts: Mapping[str, Host], states: Mapping[str, HostState], monitoring: Mapping[str, Any]) -> bool:
-    sources = {name: json.loads(states[name].firewall["sources"])["addresses"] for name in hosts if states[name].firewall.get("sources")}
+    try:
+        sources = {name: connections.parse(states[name].firewall.get("sources", ""))["addresses"] for name in hosts}
+    except ValueError:  # The host has no rules, or its Python printed other text.
+        return False
     # A former port is closed later in the run.
     if set(sources) != {*topology.hosts, *monitoring.get("servers", ())} or any(member.former_client_port for member in topology.members):
         return False

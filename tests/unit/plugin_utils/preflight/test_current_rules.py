@@ -53,6 +53,7 @@ def test_applied_rules_are_current(is_current):
         {"table": ""},
         {"unit": "no active disabled"},
         {"sources": ""},
+        {"sources": "Activating the environment"},
         {"sources": '{"addresses": ["198.51.100.1"]}'},
         {"present": ["ufw"]},
         {"monitoring": {"servers": {"mon1": {}}}},
