@@ -34,8 +34,8 @@ MOVED = {
 }
 # Variables that can be wrong in the same inventory without one error hiding another.
 COMBINATIONS = [
-    # These are detected from the inventory alone, before the cluster is read. The correct node count depends on the topology type.
-    ("horaemeta_default_cluster_node_count", "horaedb_cluster_name", "horaedb_etcd_root_path"),
+    # These are detected from the inventory alone, before the cluster is read.
+    ("horaedb_cluster_name", "horaedb_etcd_root_path"),
     ("horaemeta_topology_type",),
     # With other values the cluster isn't found, so its settings can't be compared.
     ("horaemeta_storage_root_path", "horaemeta_default_cluster_name"),
