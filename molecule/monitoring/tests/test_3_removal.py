@@ -25,7 +25,7 @@ def test_a_damaged_table_and_a_dead_data_keeper_raise_alerts(site, webhook):
     began = time.monotonic()
     add_file(site.machines.on("db1"), "manifest/99/seg_0", FILES["manifest/0/seg_0"])
     with site.machines.stopped("horaedb-data-keeper", "db2"):
-        webhook.expect("HoraeDBTableDamaged", "db1", "horaedb.cluster.restore_data", began, 150)
+        webhook.expect("HoraeDBTableDamaged", "db1", "horaedb.cluster.recover", began, 150)
         webhook.expect("HoraeDBNodeUnprotected", "db2", "horaedb.cluster.site", began, 270)
 
 
