@@ -311,6 +311,8 @@ releases:
       - A takeover no longer stops services that only mention a daemon, refuses a
         compose unit with both daemons, and recognises ``~/start.sh`` in cron, podman-docker
         and ``-config``.
+      - After an interruption or a failure, a takeover recognises a former daemon
+        that a shell had started through a symbolic link.
       - Alerts that match no route reach a receiver, playbooks no longer resolve firing
         alerts, and ``validate.yml`` finds wrong receivers.
       - New generations, restored directories and the files of a takeover are synced

@@ -195,10 +195,15 @@ class FormerDaemon:
             engine = [self.container["engine"], "start", self.container["id"]] if self.container else []
             result = host.run(["systemctl", "restart", "--job-mode=ignore-dependencies", *units] if units else engine)
             return result.output if result.rc else ""
+        command, executable = self.command, self.executable or None
+        names = [os.path.basename(word) for word in command]
+        if os.path.basename(self.executable) != self.program and self.program in names:
+            # A process is found by the name of the executed file, so execute the link or the script itself.
+            command, executable = command[names.index(self.program) :], None
         with open(self.output if os.path.isfile(self.output) else self.folder + "/output.log", "ab") as output:
             subprocess.Popen(
-                self.command,
-                executable=self.executable or None,
+                command,
+                executable=executable,
                 cwd=self.directory if os.path.isdir(self.directory) else "/",
                 env=dict(entry.partition("=")[::2] for entry in self.environment),
                 stdin=subprocess.DEVNULL,
