@@ -7,6 +7,7 @@ from tests.support import programs
 from tests.support.by_hand import on_one_host
 from tests.support.cluster import until
 from tests.support.kills import inside_procedure
+from tests.support.operator import once
 
 # The functions of a switch, in their order.
 STEPS = ("disable", "protect_shards", "put_away", "change_owner", "activate", "finish")
@@ -39,8 +40,10 @@ def test_a_new_single_member_that_hangs_is_ended(by_hand, cluster, machines):
         pytest.skip(ONLY_SIMULATORS + ": a leader that hangs on request")
     site = by_hand(on_one_host(cluster, "meta1")).start("unit")
     site.plan()
-    machines.on("meta1").check_output("install -d -o horae /data/horaemeta0/simulator && printf next >/data/horaemeta0/simulator/hang")
-    assert "HoraeMeta on meta1 was killed" in site.done("takeover").output
+    # After the check of the data directory, which would refuse the simulator's folder.
+    command = "install -d -m 777 /data/horaemeta0/simulator && printf next >/data/horaemeta0/simulator/hang"
+    hang = once("Restore forgotten shards]", do=lambda: machines.on("meta1").check_output(command))
+    assert "HoraeMeta on meta1 was killed" in site.done("takeover", kill_at=hang).output
     site.assert_managed()
 
 
