@@ -59,7 +59,7 @@ WantedBy=multi-user.target
 """
 # Removes the former daemons and the collection's, so that the next test can use the hosts.
 CLEAN = r"""
-rm -rf /etc/systemd/system/horae*.service.d /etc/rc.local /etc/cron.d/horae /etc/systemd/system/podman-restart.service.d
+rm -rf /etc/systemd/system/horae*.service.d /etc/rc.local /etc/cron.d/horae /etc/systemd/system/podman-restart.service.d /usr/lib/python3/dist-packages/trap_*
 for unit in /etc/systemd/system/*horae*.service; do [ ! -e "$unit" ] || { systemctl disable --no-reload "${unit##*/}"; rm "$unit"; }; done
 systemctl stop --no-block '*horae*'
 pkill -KILL -x 'horae(meta-serve|db-server)|etcd'
