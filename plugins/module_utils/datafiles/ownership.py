@@ -35,5 +35,5 @@ def own_names(directory: str, patterns: Iterable[str] = ANY_DATA) -> List[str]:
 
 def foreign_names(directory: str, patterns: Iterable[str] = ANY_DATA, nested: Iterable[str] = ()) -> List[str]:
     """Return the other entries. nested: further directories of the daemon, whose parents aren't foreign."""
-    parents = {os.path.relpath(path, directory).split("/")[0] for path in nested}
+    parents = {os.path.relpath(path, directory).partition("/")[0] for path in nested}
     return sorted(set(names_in(directory)) - {"lost+found", *own_names(directory, patterns), *parents})

@@ -45,7 +45,7 @@ def refuse(moves: Sequence[Tuple[str, str]]) -> None:
         if targets.count(os.path.realpath(target)) > 1:
             raise MoveRefused("%s is the target of several directories. Choose a different target for each" % target)
         common = os.path.commonpath([os.path.realpath(source), os.path.realpath(target)])
-        first_name = os.path.relpath(os.path.realpath(target), os.path.realpath(source)).split("/")[0]
+        first_name = os.path.relpath(os.path.realpath(target), os.path.realpath(source)).partition("/")[0]
         if common == os.path.realpath(target) or any(fnmatch(first_name, pattern) for pattern in ownership.ANY_DATA):
             raise MoveRefused("%s and %s overlap. Choose a target outside the source directory" % (source, target))
         foreign = ownership.foreign_names(os.path.realpath(target), nested=targets)
