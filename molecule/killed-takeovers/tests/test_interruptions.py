@@ -6,6 +6,8 @@ from lab.reports import ONLY_SIMULATORS
 from tests.support import programs
 from tests.support.by_hand import on_one_host
 from tests.support.cluster import until
+from tests.support.hangs import CURES
+from tests.support.keys import Keys
 from tests.support.kills import inside_procedure
 from tests.support.operator import once
 
@@ -43,7 +45,10 @@ def test_a_new_single_member_that_hangs_is_ended(by_hand, cluster, machines):
     # After the check of the data directory, which would refuse the simulator's folder.
     command = "install -d -m 777 /data/horaemeta0/simulator && printf next >/data/horaemeta0/simulator/hang"
     hang = once("Restore forgotten shards]", do=lambda: machines.on("meta1").check_output(command))
-    assert "HoraeMeta on meta1 was killed" in site.done("takeover", kill_at=hang).output
+    site.done("takeover", kill_at=hang)
+    # The member may answer once before it hangs. Then a later task ends it.
+    [cure] = Keys(site.cluster).below(CURES).values()
+    assert "ended by a playbook" in cure["why"]
     site.assert_managed()
 
 
