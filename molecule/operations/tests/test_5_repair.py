@@ -116,7 +116,7 @@ def test_the_keepers_do_not_map_a_shard_without_its_files(cluster: Cluster, load
             db2.check_output("mkdir /var/lib/unmounted && mv /var/lib/horaedb/* /var/lib/unmounted")
             # Without these folders, HoraeDB wouldn't start at all.
             db2.check_output("install -d -o horaedb /var/lib/horaedb/manifest /var/lib/horaedb/store")
-        until(lambda: None if "is Opening on" in machines.on(cluster.leader()).check_output(KEEPER_PAGE) else "the keeper reports no reason", 30)
+        until(lambda: None if "is Opening on" in machines.on(cluster.leader()).run(KEEPER_PAGE).stdout else "the keeper reports no reason", 30)
         assert lost - set(cluster.view())
         db2.check_output("systemctl stop horaedb && rm -rf /var/lib/horaedb/* && mv /var/lib/unmounted/* /var/lib/horaedb && systemctl start horaedb")
         db2.check_output("rmdir /var/lib/unmounted")
