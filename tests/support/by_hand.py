@@ -66,7 +66,7 @@ pkill -KILL -x 'horae(meta-serve|db-server)|etcd'
 systemctl stop '*horae*'
 podman rm --all --force --time 0
 systemctl daemon-reload
-rm -rf /data /tmp/horae* /opt/horae* /etc/horaedb* /etc/horaemeta /var/lib/horae* /var/log/horae* /var/backups/horaemeta /etc/tmpfiles.d/horae*
+rm -rf /data /tmp/horae* /opt/horae* /etc/horaedb* /etc/horaemeta /var/lib/horae* /var/log/horae* /var/backups/horaemeta /etc/tmpfiles.d/horae* /usr/local/bin/horae*
 """
 
 
@@ -76,7 +76,7 @@ class Writer(Background):
 
 
 class ByHand:
-    """style: shell, unit or container. The data is below /tmp, except with a unit."""
+    """style: shell, link (a shell with a linked program), unit or container. The data is below /tmp, except with a unit."""
 
     def __init__(self, inventory, folder, machines, cluster):
         self.machines, self.cluster, self.folder = machines, cluster, folder
@@ -118,6 +118,8 @@ class ByHand:
             on.check_output("podman tag $(podman pull --quiet oci-archive:/data/image.tar) upstream && rm /data/image.tar")
         else:
             self.install(host, programs.given())
+        if self._style == "link":
+            on.check_output("cd /usr/local/bin && mv horaedb-server horaedb-2.1.0 && ln -s horaedb-2.1.0 horaedb-server")
 
     def install(self, host, paths):
         for name, path in paths.items():

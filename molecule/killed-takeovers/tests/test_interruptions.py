@@ -66,3 +66,13 @@ def test_a_new_daemon_that_fails_is_replaced_by_the_former_one(by_hand, cluster,
     assert site.output("meta1", "systemctl is-enabled my-horaedb").strip() == "enabled"
     site.done("takeover")
     site.assert_managed()
+
+
+def test_a_former_daemon_returns_through_its_link(by_hand, cluster, tmp_path_factory):
+    site = by_hand(on_one_host(cluster, "meta1")).start("link")
+    site.plan()
+    program = programs.broken(tmp_path_factory.mktemp("broken"), "crash")["horaedb-server"]
+    run = site.run("takeover", variables={"horaedb_binary": str(program), "horaedb_checksum": None, "horaedb_cluster_allow_downgrade": True})
+    assert run.rc == 2 and "The former horaedb-server runs again" in run.output
+    site.done("takeover")
+    site.assert_managed()
