@@ -5,7 +5,7 @@ import shutil
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import processes
+from ansible_collections.horaedb.cluster.plugins.module_utils.takeover import former_daemon, processes
 from ansible_collections.horaedb.cluster.plugins.module_utils.takeover.former_daemon import FormerDaemon
 
 from tests.support.cluster import until
@@ -36,3 +36,12 @@ def test_a_restarted_daemon_is_recognised(kind, tmp_path, monkeypatch):
         os.write(writer, b"end\n")
         until(lambda: "it runs" if processes.running(former.program) else None, 5)
         os.close(writer)
+
+
+def test_a_command_without_the_daemons_name_ends_with_a_remedy(tmp_path, monkeypatch):
+    monkeypatch.setattr(FormerDaemon, "_change_user", lambda _self: None)
+    monkeypatch.setattr(former_daemon, "START_TIMEOUT", 0)
+    (tmp_path / "log").touch()
+    former = FormerDaemon(str(os.getpid()), command=["renamed"], executable="/bin/true", output=str(tmp_path / "log"))
+    with pytest.raises(processes.TakeoverRefused, match="Start it by hand"):
+        former.start(SimpleNamespace(sleep=lambda _seconds: None))
