@@ -191,7 +191,8 @@ def test_without_keepers_the_leader_hangs_until_a_repair(
         assert hangs.hung(SECOND)
         repair_began = time.monotonic()
         read_times: list[float] = []
-        operator.done("repair", watch=once(READ_TASK, do=lambda: read_times.append(time.monotonic())))
+        repair = operator.done("repair", watch=once(READ_TASK, do=lambda: read_times.append(time.monotonic())))
+    assert "HoraeMeta on %s was killed" % SECOND in repair.output
     assert any(SECOND in line and "HANGS" in line for line in output.splitlines()), output
     answered = [attempt for attempt in phase.attempts if attempt.error is None and began + 1 < attempt.at < repair_began]
     assert answered == [], "a read succeeded while the leader hung"

@@ -45,8 +45,7 @@ def test_a_new_single_member_that_hangs_is_ended(by_hand, cluster, machines):
     # After the check of the data directory, which would refuse the simulator's folder.
     command = "install -d -m 777 /data/horaemeta0/simulator && printf next >/data/horaemeta0/simulator/hang"
     hang = once("Restore forgotten shards]", do=lambda: machines.on("meta1").check_output(command))
-    site.done("takeover", kill_at=hang)
-    # The member may answer once before it hangs. Then a later task ends it.
+    assert "HoraeMeta on meta1 was killed" in site.done("takeover", kill_at=hang).output
     [cure] = Keys(site.cluster).below(CURES).values()
     assert "ended by a playbook" in cure["why"]
     site.assert_managed()

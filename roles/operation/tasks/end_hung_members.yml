@@ -13,3 +13,9 @@
     host: "{{ item }}"
   delegate_to: "{{ item }}"
   loop: "{{ operation_hung }}"
+  register: __operation_ended
+
+- name: Name the ended members
+  horaedb.cluster.show:
+    text: "{{ __operation_ended.results | select('changed') | map(attribute='msg') | join('\n') }}"
+  when: __operation_ended is changed
