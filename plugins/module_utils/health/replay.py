@@ -35,7 +35,9 @@ def _completes_step(node: Node) -> bool:
         before = shards, steps = read()
         if OPENING not in shards.values():
             return False
-        return _reads_manifests(node) or steps > 0 and wait(lambda _elapsed: OPENING if read() == before else None, STEP, 0.5).missing is None
+        # The first batch follows the manifests, and takes as long as any other.
+        has_begun = steps > 0 or HoraeDB(node.http, Client()).count(OPENINGS) > 0
+        return _reads_manifests(node) or has_begun and wait(lambda _elapsed: OPENING if read() == before else None, STEP, 0.5).missing is None
     except CallFailed:
         return False
 

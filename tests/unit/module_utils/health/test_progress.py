@@ -22,6 +22,14 @@ def test_only_a_replay_that_advances_extends_a_wait(world, monkeypatch, counter,
     assert replay.is_advancing(world.topology.nodes, elapsed) is expected
 
 
+def test_the_first_batch_of_a_replay_is_awaited(world, monkeypatch):
+    batches = itertools.count()
+    monkeypatch.setattr(HoraeDB, "count", lambda _api, metric: next(batches) if metric == horaedb.REPLAYS else 8)
+    monkeypatch.setattr(replay, "INTERVAL", 0)
+    world.nodes["db1"].shards[0] = "Opening"
+    assert replay.is_advancing(world.topology.nodes, 0)
+
+
 def test_a_wait_outlasts_its_timeout_during_a_replay(world, monkeypatch):
     shards = world.nodes["db1"].shards
     shards[min(shards)] = "Opening"
