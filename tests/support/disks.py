@@ -55,6 +55,9 @@ class Disk:
     def sync(self):
         run("sync", "--file-system", self.path)
 
+    def written_bytes(self):
+        return 512 * int(Path("/sys/block", Path(self._device).name, "stat").read_text().split()[6])
+
     def cut(self, flag=WITH_JOURNAL):
         """Stop all writes and return the time. WITH_JOURNAL is the worst case: every deletion is on the disk."""
         descriptor = os.open(self.path, os.O_RDONLY)

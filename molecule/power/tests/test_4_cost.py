@@ -56,8 +56,9 @@ def test_processor_and_memory_when_idle(node):
     assert share <= 0.02 and peak * 1024 <= 60e6
 
 
-def test_write_throughput(node):
-    """The keeper is frozen and thawed in turns, because the speed of the machine drifts."""
+@pytest.fixture(scope="module")
+def writing(node):
+    """Return pairs of rates, and the disk's bytes for a row. The keeper is frozen and thawed in turns, because the speed of the machine drifts."""
     batches, opener = itertools.count(), urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
     def write(deadline):
@@ -75,7 +76,19 @@ def test_write_throughput(node):
         with ThreadPoolExecutor() as pool:
             return sum(pool.map(write, [began + SECONDS] * 4)) / (time.monotonic() - began)
 
+    before = node.disk.written_bytes()
     pairs = [{signal: rate(signal) for signal in (("CONT", "STOP") if number % 2 == 0 else ("STOP", "CONT"))} for number in range(PAIRS)]
+    return pairs, (node.disk.written_bytes() - before) / (next(batches) * BATCH)
+
+
+def test_a_sync_writes_little_more_than_the_new_rows(writing):
+    _pairs, size = writing
+    print("%.0f bytes reach the disk for each row" % size)
+    assert size <= 300
+
+
+def test_write_throughput(writing):
+    pairs, _size = writing
     ratio = statistics.median(pair["CONT"] / pair["STOP"] for pair in pairs)
     print("%.0f rows a second without the keeper, %.1f %% fewer with it" % (statistics.median(pair["STOP"] for pair in pairs), 100 - 100 * ratio))
     assert ratio >= 0.95

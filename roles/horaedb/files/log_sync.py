@@ -19,11 +19,15 @@ TICK = 0.05
 FULL_SYNC = 5.0
 # Concurrent syncs share one flush of the disk's cache.
 THREADS = 8
+# Bytes. Linux may lower this to the disk's limit.
+READ_AHEAD = 4 << 20
 
 
 def sync_segment(path: str) -> None:
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), open(path, "rb", buffering=0) as stream:
         os.fdatasync(stream.fileno())
+        # A sync writes whole folios, and Linux's own readahead grows them to 2 MiB. This call puts single pages after the written part of the sparse file.
+        os.posix_fadvise(stream.fileno(), os.fstat(stream.fileno()).st_blocks * 512, READ_AHEAD, os.POSIX_FADV_WILLNEED)
 
 
 class LogSync:
