@@ -100,8 +100,9 @@ def test_a_killed_leader_gets_a_successor(cluster, load, machines):
         assert cluster.assert_whole(60) == view
 
 
-def test_forgotten_shards_are_repaired(operator, cluster, load, machines):
+def test_forgotten_shards_are_repaired(operator, cluster, keys, load, machines):
     view = cluster.assert_whole()
+    until(keys.missing_heartbeats, 20)
     # The keepers would restore the shards themselves.
     with load.phase("`repair.yml`, the shards of one data node"), machines.stopped(KEEPER, *cluster.members):
         with machines.stopped("horaedb", "db1"):
