@@ -15,7 +15,8 @@
   loop: "{{ operation_hung }}"
   register: __operation_ended
 
+# A handler would print too late, and not at all after a failure.
 - name: Name the ended members
   horaedb.cluster.show:
     text: "{{ __operation_ended.results | select('changed') | map(attribute='msg') | join('\n') }}"
-  when: __operation_ended is changed
+  when: __operation_ended is changed  # noqa: no-handler
