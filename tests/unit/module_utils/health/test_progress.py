@@ -22,12 +22,13 @@ def test_only_a_replay_that_advances_extends_a_wait(world, monkeypatch, counter,
     assert replay.is_advancing(world.topology.nodes, elapsed) is expected
 
 
-def test_the_first_batch_of_a_replay_is_awaited(world, monkeypatch):
+@pytest.mark.parametrize(("manifests", "expected"), [(8, True), (0, False)])
+def test_the_first_batch_is_awaited_after_the_manifests(world, monkeypatch, manifests, expected):
     batches = itertools.count()
-    monkeypatch.setattr(HoraeDB, "count", lambda _api, metric: next(batches) if metric == horaedb.REPLAYS else 8)
+    monkeypatch.setattr(HoraeDB, "count", lambda _api, metric: next(batches) if metric == horaedb.REPLAYS else manifests)
     monkeypatch.setattr(replay, "INTERVAL", 0)
     world.nodes["db1"].shards[0] = "Opening"
-    assert replay.is_advancing(world.topology.nodes, 0)
+    assert replay.is_advancing(world.topology.nodes, 0) is expected
 
 
 def test_a_wait_outlasts_its_timeout_during_a_replay(world, monkeypatch):
